@@ -27,7 +27,7 @@ import java.time.temporal.ChronoUnit;
  * CheckpointDeadlockException}; if one waits for longer than {@link #lockTimeout()}, a {@link LockTimeoutException}. Both leave everything as it
  * was, and {@link Retry} may make the call again.
  *
- * <p>For static methods and instance methods of any woven class. Methods that return a stage are refused, and so are calls within a method that
+ * <p>For static methods and instance methods of any woven class. Methods that return a stage or change files are refused, and so are calls within a method that
  * is only {@link Checkpointed} or {@link Journaled}.
  */
 @Documented

@@ -11,26 +11,11 @@ final class AtomicCheck implements Check {
     static final String ANNOTATION = "Ldev/reknit/Atomic;";
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
 
-    /** What the names of the methods of {@link java.nio.file.Files} begin with that change something. */
-    private static final List<String> OF_FILES = List.of(
-            "write",
-            "create",
-            "delete",
-            "move",
-            "copy",
-            "newOutputStream",
-            "newBufferedWriter",
-            "newByteChannel",
-            "set");
-
     /** Has databases take part. */
     private static final String JOINS = "dev/reknit/jdbc/AtomicDataSource";
 
     private static final Set<String> OF_STAGES = Set.of("runAsync", "supplyAsync");
     private static final Set<String> OF_EXECUTORS = Set.of("execute", "submit", "invokeAll", "invokeAny");
-
-    private static final Set<String> FILE_WRITERS =
-            Set.of("java/io/FileOutputStream", "java/io/FileWriter", "java/io/RandomAccessFile");
 
     @Override
     public void check(Subject subject, Problems problems) {
@@ -57,6 +42,7 @@ final class AtomicCheck implements Check {
         for (StateWalk.Obstacle each : walk.obstacles()) {
             each.tell(subject, problems);
         }
+        FileChanges.check(subject, problems);
         warnOfOutside(subject, problems);
     }
 
@@ -86,18 +72,13 @@ final class AtomicCheck implements Check {
         }
     }
 
-    /** Files do not take part, and databases only if they are told to. */
+    /** Other threads do not take part, and databases only if they are told to. */
     private static void warnOfOutside(Subject subject, Problems problems) {
-        Set<String> files = new TreeSet<>();
         Set<String> databases = new TreeSet<>();
         Set<String> threads = new TreeSet<>();
-        Surroundings.forEachCallOfPlatform(subject, (owner, name) -> {
+        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
             String shown = owner.substring(owner.lastIndexOf('/') + 1);
-            if (owner.equals("java/nio/file/Files") && OF_FILES.stream().anyMatch(name::startsWith)) {
-                files.add(shown + "." + name + "(…)");
-            } else if (FILE_WRITERS.contains(owner) && name.equals("<init>")) {
-                files.add("new " + shown + "(…)");
-            } else if (owner.startsWith("java/sql/") && name.startsWith("execute")) {
+            if (owner.startsWith("java/sql/") && name.startsWith("execute")) {
                 databases.add(shown + "." + name + "(…)");
             } else if (isForOthers(owner, name)) {
                 threads.add(shown + "." + name + "(…)");
@@ -109,12 +90,6 @@ final class AtomicCheck implements Check {
                     "hands work to other threads by " + String.join(", ", threads)
                             + ", which do not take part: what they change stays if the call fails, and they wait for the objects that it"
                             + " holds; do that work in this thread, or when the call has returned");
-        }
-        if (!files.isEmpty()) {
-            problems.warning(
-                    subject,
-                    "changes files by " + String.join(", ", files)
-                            + ", which do not take part: they stay as they are if the call fails; change them when it has returned");
         }
         if (!databases.isEmpty() && subject.types().index().find(JOINS).isEmpty()) {
             problems.warning(

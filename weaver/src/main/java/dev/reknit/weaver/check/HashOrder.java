@@ -67,7 +67,7 @@ final class HashOrder {
 
     private static boolean calls(Subject subject, Set<String> owners, Set<String> names) {
         Set<String> called = new HashSet<>();
-        Surroundings.forEachCallOfPlatform(subject, (owner, name) -> {
+        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
             if (owners.contains(owner)) {
                 called.add(name);
             }

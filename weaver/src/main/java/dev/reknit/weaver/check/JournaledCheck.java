@@ -44,6 +44,7 @@ final class JournaledCheck implements Check {
         checkSources(subject, method, problems);
         Surroundings.check(subject, problems);
         HashOrder.check(subject, problems);
+        SaltedOrder.check(subject, problems);
         if (subject.index()
                 .annotation(subject.type(), ReplicatedCheck.ANNOTATION)
                 .isEmpty()) {

@@ -25,7 +25,7 @@ final class Outside {
     /** What the method of a subject reaches, such as "files". */
     static Set<String> places(Subject subject) {
         Set<String> places = new TreeSet<>();
-        Surroundings.forEachCallOfPlatform(subject, (owner, name) -> places.add(place(owner, name)));
+        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> places.add(place(owner, name)));
         places.remove("");
         return places;
     }

@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a journaled method uses that is neither an argument nor the object's state, and so may be another when the call is run again: static
@@ -27,6 +28,7 @@ import net.bytebuddy.utility.OpenedClassReader;
  */
 final class Surroundings {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
+    private static final PlatformCalls NOBODY = (owner, name, descriptor) -> {};
 
     private final Subject subject;
     private final Map<String, Map<String, Set<Use>>> classes = new HashMap<>();
@@ -41,10 +43,16 @@ final class Surroundings {
         }
     }
 
-    private final BiConsumer<String, String> platform;
+    /** Is told of calls of the platform's methods. */
+    @FunctionalInterface
+    interface PlatformCalls {
+        void called(String owner, String name, String descriptor);
+    }
+
+    private final PlatformCalls platform;
     private final Consumer<FieldModel> fields;
 
-    private Surroundings(Subject subject, BiConsumer<String, String> platform, Consumer<FieldModel> fields) {
+    private Surroundings(Subject subject, PlatformCalls platform, Consumer<FieldModel> fields) {
         this.subject = subject;
         this.platform = platform;
         this.fields = fields;
@@ -52,17 +60,27 @@ final class Surroundings {
 
     /** Tells each field that the method of a subject uses, or what it calls in its own class and nest. */
     static void forEachField(Subject subject, Consumer<FieldModel> to) {
-        new Surroundings(subject, (owner, name) -> {}, to).walk();
+        new Surroundings(subject, NOBODY, to).walk();
     }
 
-    /** Tells the owner and the name of each method of the platform that the method of a subject calls, or what it calls in its own class and nest. */
-    static void forEachCallOfPlatform(Subject subject, BiConsumer<String, String> to) {
+    /** Tells each method of the platform that the method of a subject calls, or what it calls in its own class and nest. */
+    static void forEachCallOfPlatform(Subject subject, PlatformCalls to) {
         new Surroundings(subject, to, field -> {}).walk();
+    }
+
+    /** The method of a subject, and what it calls in its own class and nest: names with descriptors, by their classes. */
+    static Map<String, Set<String>> methods(Subject subject) {
+        Surroundings of = new Surroundings(subject, NOBODY, field -> {});
+        of.walk();
+        Map<String, Set<String>> methods = new HashMap<>();
+        of.seen.forEach(each ->
+                methods.computeIfAbsent(each.owner(), any -> new HashSet<>()).add(each.member()));
+        return methods;
     }
 
     /** Warns of what the journaled method of a subject uses. */
     static void check(Subject subject, Problems problems) {
-        Surroundings of = new Surroundings(subject, (owner, name) -> {}, field -> {});
+        Surroundings of = new Surroundings(subject, NOBODY, field -> {});
         of.walk();
         of.found.forEach(each -> problems.warning(subject, each));
     }
@@ -88,7 +106,7 @@ final class Surroundings {
         }
         if (RawClassFile.isPlatform(use.owner())) {
             if (!use.isField()) {
-                platform.accept(use.owner(), use.name());
+                platform.called(use.owner(), use.name(), use.descriptor());
             }
             return;
         }
@@ -144,57 +162,64 @@ final class Surroundings {
         return name.substring(Math.max(name.lastIndexOf('/'), name.lastIndexOf('$')) + 1);
     }
 
-    /** What the methods of a class use; of none if it cannot be read. */
+    /** What the methods of a class use. */
     private Map<String, Set<Use>> uses(String type) {
         return classes.computeIfAbsent(type, name -> {
             Map<String, Set<Use>> methods = new HashMap<>();
-            try {
-                byte[] classFile = subject.index().read(name);
-                if (classFile != null) {
-                    OpenedClassReader.of(classFile)
-                            .accept(new Reader(methods), ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-                }
-            } catch (RuntimeException | LinkageError unreadable) {
-                return Map.of();
-            }
+            read(subject, name, member -> new Uses(methods.computeIfAbsent(member, any -> new LinkedHashSet<>())));
             return methods;
         });
     }
 
-    private static final class Reader extends ClassVisitor {
-        private final Map<String, Set<Use>> methods;
+    /**
+     * Goes through the code of a class, as far as it can be read.
+     *
+     * @param methods gets the name and descriptor of each; gives null for those that are passed over
+     */
+    static void read(Subject subject, String type, Function<String, @Nullable MethodVisitor> methods) {
+        ClassVisitor visitor = new ClassVisitor(OpenedClassReader.ASM_API) {
+            @Override
+            public @Nullable MethodVisitor visitMethod(
+                    int access, String name, String descriptor, String signature, String[] exceptions) {
+                return methods.apply(name + descriptor);
+            }
+        };
+        try {
+            byte[] classFile = subject.index().read(type);
+            if (classFile != null) {
+                OpenedClassReader.of(classFile).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            }
+        } catch (RuntimeException | LinkageError unreadable) {
+            // What cannot be read is not warned of.
+        }
+    }
 
-        Reader(Map<String, Set<Use>> methods) {
+    private static final class Uses extends MethodVisitor {
+        private final Set<Use> uses;
+
+        Uses(Set<Use> uses) {
             super(OpenedClassReader.ASM_API);
-            this.methods = methods;
+            this.uses = uses;
         }
 
         @Override
-        public MethodVisitor visitMethod(
-                int access, String name, String descriptor, String signature, String[] exceptions) {
-            Set<Use> uses = new LinkedHashSet<>();
-            methods.put(name + descriptor, uses);
-            return new MethodVisitor(api) {
-                @Override
-                public void visitFieldInsn(int opcode, String owner, String field, String type) {
-                    uses.add(new Use(true, owner, field, type));
-                }
+        public void visitFieldInsn(int opcode, String owner, String field, String type) {
+            uses.add(new Use(true, owner, field, type));
+        }
 
-                @Override
-                public void visitMethodInsn(int opcode, String owner, String method, String type, boolean isInterface) {
-                    uses.add(new Use(false, owner, method, type));
-                }
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String method, String type, boolean isInterface) {
+            uses.add(new Use(false, owner, method, type));
+        }
 
-                @Override
-                public void visitInvokeDynamicInsn(String called, String type, Handle bootstrap, Object... arguments) {
-                    for (Object each : List.of(arguments)) {
-                        if (each instanceof Handle handle) {
-                            boolean isField = handle.getTag() <= Opcodes.H_PUTSTATIC;
-                            uses.add(new Use(isField, handle.getOwner(), handle.getName(), handle.getDesc()));
-                        }
-                    }
+        @Override
+        public void visitInvokeDynamicInsn(String called, String type, Handle bootstrap, Object... arguments) {
+            for (Object each : List.of(arguments)) {
+                if (each instanceof Handle handle) {
+                    boolean isField = handle.getTag() <= Opcodes.H_PUTSTATIC;
+                    uses.add(new Use(isField, handle.getOwner(), handle.getName(), handle.getDesc()));
                 }
-            };
+            }
         }
     }
 }

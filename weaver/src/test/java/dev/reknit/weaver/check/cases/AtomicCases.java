@@ -1,10 +1,18 @@
 package dev.reknit.weaver.check.cases;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.reknit.Atomic;
+import dev.reknit.BackedUp;
 import dev.reknit.Checkpointed;
 import dev.reknit.Hedge;
 import dev.reknit.Journaled;
+import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.RandomAccessFile;
+import java.io.StringWriter;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,10 +66,48 @@ final class AtomicCases {
 
         @Atomic
         @Expect(
-                "warning: @Atomic: changes files by Files.writeString(…), which do not take part: they stay as they are if the"
-                        + " call fails; change them when it has returned")
+                "error: @Atomic: changes files by Files.writeString(…), which cannot take part: they would stay as they are if"
+                        + " the call fails; change them when it has returned, or by an Outbox, or have @BackedUp put them back")
         void withAFile(Path file) throws IOException {
             write(file);
+        }
+
+        @Atomic
+        @Expect(
+                "error: @Atomic: changes files by File.delete(…), RandomAccessFile.writeInt(…), new PrintWriter(…), which cannot"
+                        + " take part: they would stay as they are if the call fails; change them when it has returned, or by an"
+                        + " Outbox, or have @BackedUp put them back")
+        void withOlderFiles(File file) throws IOException {
+            new PrintWriter(file, UTF_8).close();
+            try (RandomAccessFile open = new RandomAccessFile(file, "rw")) {
+                open.writeInt(1);
+            }
+            boolean unused = file.delete();
+        }
+
+        @Atomic
+        @BackedUp("reports")
+        @Expect(
+                "warning: @Atomic: changes files by Files.writeString(…), which @BackedUp puts back if the call fails, but not if"
+                        + " the process ends in it; where that matters, use an Outbox")
+        void withABackedUpFile(Path file) throws IOException {
+            write(file);
+        }
+
+        @Atomic
+        @Expect(
+                "warning: @Atomic: may change files by Files.newByteChannel(…), which do not take part: they stay as they are if"
+                        + " the call fails; change them when it has returned")
+        void withAChannel(Path file) throws IOException {
+            Files.newByteChannel(file).close();
+        }
+
+        @Atomic
+        void onlyReading(File file) throws IOException {
+            try (RandomAccessFile open = new RandomAccessFile(file, "r")) {
+                new PrintWriter(new StringWriter()).print(open.readInt());
+                long unused = Files.copy(file.toPath(), OutputStream.nullOutputStream());
+            }
         }
 
         private void write(Path file) throws IOException {

@@ -10,10 +10,12 @@ import java.io.File;
 import java.net.Socket;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
@@ -207,6 +209,62 @@ final class JournaledCases {
         @Journaled
         void lookUp() {
             drawn = prizes.get(Prize.FIRST);
+        }
+    }
+
+    @Checkpointed
+    static class Rota {
+        private static final String SALTED =
+                ": a Set.of or Map.of has another order in each process, so also when the call is run again; use a List.of,"
+                        + " LinkedHashSet or TreeMap";
+        private static final Set<String> DAYS = Set.of("Monday", "Tuesday");
+
+        private final Map<String, Integer> hours = Map.of("early", 6, "late", 14);
+        private final Set<String> only = Set.of("one");
+        private final Map<String, String> staff = new TreeMap<>();
+        private final List<String> turns = new ArrayList<>();
+
+        @Journaled
+        @Expect("warning: @Journaled: goes through DAYS" + SALTED)
+        void byLoop() {
+            for (String each : DAYS) {
+                turns.add(each);
+            }
+        }
+
+        @Journaled
+        @Expect("warning: @Journaled: goes through hours" + SALTED)
+        void byLambda() {
+            hours.forEach((name, from) -> turns.add(name));
+        }
+
+        @Journaled
+        @Expect("warning: @Journaled: goes through hours" + SALTED)
+        void byCopyOfAView() {
+            turns.addAll(hours.keySet());
+        }
+
+        @Journaled
+        @Expect("warning: @Journaled: goes through Set.of(…)" + SALTED)
+        void madeInPlace(String one, String other) {
+            turns.add(Set.of(one, other).iterator().next());
+        }
+
+        @Journaled
+        void onlyAsked(String day) {
+            if (DAYS.contains(day) && hours.get("early") > 0) {
+                staff.forEach((name, place) -> turns.add(name));
+            }
+        }
+
+        @Journaled
+        void sorted() {
+            turns.addAll(new TreeMap<>(hours).keySet());
+        }
+
+        @Journaled
+        void ofOneElement() {
+            turns.addAll(only);
         }
     }
 

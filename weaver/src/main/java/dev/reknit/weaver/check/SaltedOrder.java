@@ -1,0 +1,130 @@
+package dev.reknit.weaver.check;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns of a journaled method that goes through a {@code Set.of} or {@code Map.of}, whose order each JVM draws anew. Such a collection is followed from
+ * where it is made, or read from a field that got it directly, to the next call on a set or map: that is taken to be a call on it.
+ */
+final class SaltedOrder {
+    private static final Set<String> TYPES = Set.of("java/util/Set", "java/util/Map", "java/util/Collection");
+    private static final Set<String> VIEWS = Set.of("keySet", "values", "entrySet");
+    private static final Set<String> ITERATIONS = Set.of("iterator", "stream", "forEach", "toArray");
+
+    private final Subject subject;
+    private final Map<String, Set<String>> saltedFields = new HashMap<>();
+    private final Set<String> found = new TreeSet<>();
+
+    private SaltedOrder(Subject subject) {
+        this.subject = subject;
+    }
+
+    static void check(Subject subject, Problems problems) {
+        SaltedOrder order = new SaltedOrder(subject);
+        Surroundings.methods(subject)
+                .forEach((type, members) -> Surroundings.read(
+                        subject, type, member -> members.contains(member) ? order.new Iterations() : null));
+        if (!order.found.isEmpty()) {
+            problems.warning(
+                    subject,
+                    "goes through " + String.join(", ", order.found)
+                            + ": a Set.of or Map.of has another order in each process, so also when the call is run again; use a"
+                            + " List.of, LinkedHashSet or TreeMap");
+        }
+    }
+
+    /** Whether a call makes such a collection, with more than one element. */
+    private static boolean isSalted(String owner, String name, String descriptor) {
+        int arguments = Type.getArgumentTypes(descriptor).length;
+        boolean isSet = owner.equals("java/util/Set");
+        return (isSet || owner.equals("java/util/Map"))
+                && (name.equals("copyOf")
+                        || name.equals("ofEntries")
+                        || (name.equals("of") && (descriptor.startsWith("([") || arguments > (isSet ? 1 : 2))));
+    }
+
+    private Set<String> saltedFields(String type) {
+        return saltedFields.computeIfAbsent(type, any -> {
+            Set<String> fields = new HashSet<>();
+            Surroundings.read(subject, type, member -> new Assignments(fields));
+            return fields;
+        });
+    }
+
+    /** Finds the fields that get what was just made. */
+    private static final class Assignments extends MethodVisitor {
+        private final Set<String> fields;
+        private boolean made;
+
+        Assignments(Set<String> fields) {
+            super(OpenedClassReader.ASM_API);
+            this.fields = fields;
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            made = isSalted(owner, name, descriptor);
+        }
+
+        @Override
+        public void visitVarInsn(int opcode, int variable) {
+            made = false;
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            if (made && (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC)) {
+                fields.add(name);
+            }
+            made = false;
+        }
+    }
+
+    /** Finds those that are gone through, or copied into a list. */
+    private final class Iterations extends MethodVisitor {
+        /** What the one is called that the next call may be on; null if there is none. */
+        private @Nullable String followed;
+
+        Iterations() {
+            super(OpenedClassReader.ASM_API);
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            if (descriptor.startsWith("Ljava/util/")) {
+                boolean isRead = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC;
+                followed = isRead && saltedFields(owner).contains(name) ? name : null;
+            }
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (isSalted(owner, name, descriptor)) {
+                followed = owner.substring(owner.lastIndexOf('/') + 1) + "." + name + "(…)";
+            } else if (followed != null && isInOrder(owner, name, descriptor)) {
+                found.add(followed);
+                followed = null;
+            } else if (TYPES.contains(owner) ? !VIEWS.contains(name) : descriptor.contains("Ljava/util/")) {
+                followed = null;
+            }
+        }
+
+        private boolean isInOrder(String owner, String name, String descriptor) {
+            return TYPES.contains(owner)
+                    ? ITERATIONS.contains(name)
+                    : owner.startsWith("java/util/")
+                            && owner.endsWith("List")
+                            && (name.equals("addAll") || name.equals("copyOf") || name.equals("<init>"))
+                            && descriptor.contains("Ljava/util/Collection;");
+        }
+    }
+}
