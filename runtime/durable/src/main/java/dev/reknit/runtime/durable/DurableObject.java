@@ -4,6 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.state.InstanceLock;
@@ -366,6 +367,16 @@ final class DurableObject implements JournalOwner {
     @Override
     public void beforeCall(UndoLog log, int from) {
         unsaved.beforeCall(log, from);
+    }
+
+    @Override
+    public WrittenHash writtenHash() {
+        return unsaved.table().writtenHash();
+    }
+
+    @Override
+    public boolean isChangedOutside() {
+        return unsaved.isOnlyHere();
     }
 
     @Override

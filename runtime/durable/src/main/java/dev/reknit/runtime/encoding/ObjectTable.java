@@ -57,6 +57,9 @@ public final class ObjectTable extends Numbers {
 
     private long next = 1;
 
+    /** Null until the first journaled call. */
+    private @Nullable WrittenHash writtenHash;
+
     /** Whether it only reads a graph that another keeps, and leaves the marks alone. */
     private boolean looksOn;
 
@@ -99,6 +102,14 @@ public final class ObjectTable extends Numbers {
     /** Says of which classes objects may come back: of no others are they to be written. */
     public void allow(StateTypes readable) {
         classes.allow(readable);
+    }
+
+    /** What takes the values that calls write into the graph. */
+    public WrittenHash writtenHash() {
+        if (writtenHash == null) {
+            writtenHash = new WrittenHash(this);
+        }
+        return writtenHash;
     }
 
     private static final class Marks extends Keeper {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Digests;
 import dev.reknit.runtime.state.UndoLog;
@@ -7,10 +8,13 @@ import dev.reknit.runtime.state.UndoLog;
 /**
  * What a call did, as far as hashes tell.
  *
- * @param after of what the calls on the object did, this one included: the values that it replaced in fields and arrays, and its result
+ * @param replaced of what the calls on the object did, this one included: the values that it replaced in fields and arrays, and its result
  * @param collections of how it changed collections; 0 for unknown, if something was copied that cannot log its changes
+ * @param written as {@link WrittenHash} has it
  */
-record Done(long after, int collections) {
+record Done(long replaced, int collections, long written) {
+    private static final int WRITTEN_FROM = Long.SIZE - WrittenHash.BITS;
+
     /**
      * Looks what a call did.
      *
@@ -18,19 +22,42 @@ record Done(long after, int collections) {
      * @param mark where its changes begin in the log
      * @param before the hash of the calls before it
      * @param outcome that of its result
-     * @param ofFirstVersion whether the hash is to be that of the first version of the log
      * @param digests to be used for it
      */
-    static Done of(
-            UndoLog log, int opened, int mark, long before, long outcome, boolean ofFirstVersion, Digests digests) {
-        if (ofFirstVersion) {
-            return new Done(Digest.mix(Digest.mix(before, log.digestSince(mark)), outcome), 0);
-        }
+    static Done of(UndoLog log, int opened, int mark, long before, long outcome, long written, Digests digests) {
         log.digestSince(opened, mark, digests);
         long collections = digests.collections();
         int folded = (int) (collections ^ collections >>> Integer.SIZE);
         return new Done(
                 Digest.mix(Digest.mix(before, digests.fields()), outcome),
-                folded == 0 && collections != 0 ? 1 : folded);
+                folded == 0 && collections != 0 ? 1 : folded,
+                written);
+    }
+
+    /** The same, as the first version of the log has it. */
+    static Done ofFirstVersion(UndoLog log, int mark, long before, long outcome) {
+        return new Done(Digest.mix(Digest.mix(before, log.digestSince(mark)), outcome), 0, WrittenHash.UNKNOWN);
+    }
+
+    /**
+     * The hash of the calls up to this one. What was written lies over the upper bits of what was replaced: who makes the call again can take
+     * the two apart, and in the entries of earlier versions it is unknown.
+     */
+    long after() {
+        return replaced ^ written << WRITTEN_FROM;
+    }
+
+    /**
+     * Whether this is, as far as it is known, what the call did at first. Nobody can tell if only one of them copied something, as with classes that the
+     * build has woven and that the agent weaves.
+     */
+    boolean isAs(Entry first) {
+        if (!first.returned() || (first.collections() == 0) != (collections == 0)) {
+            return true;
+        }
+        long difference = first.after() ^ replaced;
+        return difference << WrittenHash.BITS == 0
+                && first.collections() == collections
+                && !WrittenHash.differ(difference >>> WRITTEN_FROM, written);
     }
 }

@@ -54,15 +54,6 @@ record Entry(
         return new Entry(object, method, millis, nanos, seed, before, after, collections, returned);
     }
 
-    /**
-     * Whether what a call has done now is, as far as it is known, what it did when the entry was written. Nobody can tell if only one of them copied
-     * something, as with classes that the build has woven and that the agent weaves.
-     */
-    boolean isSame(Done now) {
-        boolean isWovenAlike = (collections == 0) == (now.collections() == 0);
-        return !returned || !isWovenAlike || (after == now.after() && collections == now.collections());
-    }
-
     RecordedInputs moment(@Nullable Region region) {
         return new RecordedInputs(millis, nanos, seed, region);
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The journal of one durable object: its part of the log of a store. Its fields belong to whoever holds the object's lock, so that calls are
  * written in the order in which they are made.
  *
- * <p>The <i>hash</i> stands for what the calls did: of each it mixes in what the undo log had of its changes, and its outcome. Each entry
+ * <p>The <i>hash</i> stands for what the calls did: of each it mixes in what the undo log had of its changes, what it wrote, and its outcome. Each entry
  * bears the hash of all before it, so that running them again tells whether they did the same.
  */
 public final class Journal {
@@ -54,7 +54,9 @@ public final class Journal {
     /** What the last call did, as {@link Done} has it. */
     private long doneAfter;
 
+    private long doneReplaced;
     private int doneCollections;
+    private long doneWritten;
 
     /** The call that is being appended, and how: made once, since each call needs them. */
     private @Nullable JournaledMethod appendedMethod;
@@ -495,7 +497,9 @@ public final class Journal {
     /** A call has returned, and is about to be appended. */
     void did(Done done) {
         doneAfter = done.after();
+        doneReplaced = done.replaced();
         doneCollections = done.collections();
+        doneWritten = done.written();
     }
 
     /** What the last call did is now part of the state. */
@@ -505,7 +509,7 @@ public final class Journal {
 
     /** What the call did that returned last. */
     Done lastDone() {
-        return new Done(doneAfter, doneCollections);
+        return new Done(doneReplaced, doneCollections, doneWritten);
     }
 
     Store store() {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.journal;
 
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Scope;
@@ -204,6 +205,9 @@ public final class JournalGate {
         private long hashBefore;
         private long hashAfter;
 
+        /** Null before its body is run, and if nobody will compare what it writes. */
+        private @Nullable WrittenHash values;
+
         /** Set if it is every process that makes the call. */
         private OrderedCalls.@Nullable Sent ordered;
 
@@ -279,6 +283,11 @@ public final class JournalGate {
             log.put(this);
             log.end(CALL);
             mark = log.mark();
+            values = Objects.requireNonNull(owner).writtenHash();
+            if (values != null) {
+                values.begin();
+                log.beginRepeatable(values);
+            }
         }
 
         /** Where the body logs what it changes; null if the call is not guarded. */
@@ -322,6 +331,9 @@ public final class JournalGate {
         }
 
         private void leave() {
+            if (values != null) {
+                Objects.requireNonNull(log).endRepeatable();
+            }
             if (moment != null) {
                 Objects.requireNonNull(current).leave();
             }
@@ -330,14 +342,10 @@ public final class JournalGate {
         private void write(long outcome) {
             Journal journal = Objects.requireNonNull(this.journal);
             try {
-                Done done = Done.of(
-                        Objects.requireNonNull(log),
-                        opened,
-                        mark,
-                        hashBefore,
-                        outcome,
-                        journal.isOfFirstVersion(),
-                        journal.digests());
+                UndoLog log = Objects.requireNonNull(this.log);
+                Done done = journal.isOfFirstVersion()
+                        ? Done.ofFirstVersion(log, mark, hashBefore, outcome)
+                        : Done.of(log, opened, mark, hashBefore, outcome, written(log), journal.digests());
                 hashAfter = done.after();
                 journal.did(done);
                 if (moment != null) {
@@ -348,6 +356,16 @@ public final class JournalGate {
                 scope.failed(unwritten);
                 throw unwritten;
             }
+        }
+
+        /** What another thread has written meanwhile will not be there when the call is run again. */
+        private long written(UndoLog log) {
+            if (values == null
+                    || (moment != null && Objects.requireNonNull(owner).isChangedOutside())) {
+                return WrittenHash.UNKNOWN;
+            }
+            log.writtenSince(mark, values);
+            return values.value();
         }
 
         private void takenBack() {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.journal;
 
 import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,16 @@ public interface JournalOwner extends StateOwner {
      * and the body; may write to the log, as that does.
      */
     long numberOf(Object argument, UndoLog log);
+
+    /** What takes the values that a call writes; null if they are not compared when it is run again. */
+    default @Nullable WrittenHash writtenHash() {
+        return null;
+    }
+
+    /** Whether something is known to have been changed outside of journaled calls since the last one began. */
+    default boolean isChangedOutside() {
+        return false;
+    }
 
     /** Where calls go that every process makes, in one order; null if this process makes its own. */
     default @Nullable OrderedCalls ordered() {

@@ -224,7 +224,7 @@ final class Replay implements RecordReader {
             throw threw(position, entry, method, thrown);
         }
         if (!journal.wasTakenBack() && entry.returned()) {
-            if (entry.isSame(journal.lastDone())) {
+            if (journal.lastDone().isAs(entry)) {
                 journal.hash(entry.after());
             } else {
                 diverged(position, method.toString(), entry.after());

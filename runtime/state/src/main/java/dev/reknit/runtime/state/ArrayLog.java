@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
  * array or an index for which the write itself will throw is passed over.
  */
 public final class ArrayLog {
-    private static final Undo ELEMENT = new ElementUndo();
+    static final Undo ELEMENT = new ElementUndo();
     static final Undo WHOLE = new WholeUndo();
+
+    /** To look for the changes in a longer array would take many times as long as it took to copy it. */
+    private static final int MOST_COMPARED = 1 << 12;
 
     private ArrayLog() {}
 
@@ -131,6 +134,36 @@ public final class ArrayLog {
         log.put(array);
         log.end(WHOLE);
         log.arrays().copied(array);
+    }
+
+    /** Tells what an element is now. */
+    static void tell(Object array, int index, WrittenValues to) {
+        if (to.follows(array)) {
+            element(array, index, to);
+        }
+    }
+
+    /** Tells the elements that differ from those of a copy. */
+    static void tell(Object array, Object before, WrittenValues to) {
+        int length = Array.getLength(array);
+        if (length > MOST_COMPARED || !to.follows(array)) {
+            return;
+        }
+        for (int i = 0; i < length; i++) {
+            if (array instanceof Object[] references
+                    ? references[i] != ((Object[]) before)[i]
+                    : number(array, i) != number(before, i)) {
+                element(array, i, to);
+            }
+        }
+    }
+
+    private static void element(Object array, int index, WrittenValues to) {
+        if (array instanceof Object[] references) {
+            to.element(index, references[index], 0);
+        } else {
+            to.element(index, null, number(array, index));
+        }
     }
 
     private static Object copy(Object array) {

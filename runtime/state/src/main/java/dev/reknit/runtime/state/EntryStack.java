@@ -196,6 +196,15 @@ abstract class EntryStack {
     }
 
     /**
+     * Tells what the fields and arrays hold now that entries are about.
+     *
+     * @param from a mark; entries from there on count
+     */
+    public final void writtenSince(int from, WrittenValues to) {
+        new LoggedEntries(references, numbers, referencesDone, numbersDone).writtenSince(from, to);
+    }
+
+    /**
      * Tells which objects entries are about, some more than once.
      *
      * @param from a mark; entries from there on count

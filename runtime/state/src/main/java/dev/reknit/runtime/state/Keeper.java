@@ -179,7 +179,8 @@ public abstract class Keeper {
      * @param known whether the {@link UndoLog} knows of the write if a scope is open; then it is not told
      */
     public static void written(Marked object, boolean known) {
-        if (!known || UndoLog.current() == null) {
+        UndoLog log = UndoLog.current();
+        if (log == null || !(known || log.repeatsWritesOf(object))) {
             written(object);
         }
     }

@@ -68,6 +68,27 @@ record LoggedEntries(@Nullable Object[] references, long[] numbers, int referenc
         return Digest.mix(1, digest);
     }
 
+    /** As {@link UndoLog#writtenSince}. */
+    void writtenSince(int from, WrittenValues to) {
+        int end = referencesDone;
+        int endOfNumbers = numbersDone;
+        while (end > from) {
+            long start = numbers[endOfNumbers - 1];
+            int first = (int) (start >>> 32);
+            Object how = references[end - 1];
+            if (how == FieldsUndo.FIELDS) {
+                to.fields(Objects.requireNonNull(references[end - 2]), references, first, end - 2);
+            } else if (how == ArrayLog.ELEMENT) {
+                ArrayLog.tell(Objects.requireNonNull(references[end - 2]), (int) numbers[endOfNumbers - 2], to);
+            } else if (how == ArrayLog.WHOLE) {
+                ArrayLog.tell(
+                        Objects.requireNonNull(references[end - 2]), Objects.requireNonNull(references[first]), to);
+            }
+            end = first;
+            endOfNumbers = (int) start;
+        }
+    }
+
     /** As {@link UndoLog#changedSince}. */
     void changedSince(int from, ChangedObjects to) {
         int end = referencesDone;

@@ -68,6 +68,12 @@ public final class UndoLog extends EntryStack {
     /** What the atomic unit has locked that this thread is in; null outside of one. */
     private @Nullable HeldLocks unit;
 
+    /** Null outside of a {@linkplain #beginRepeatable repeatable} call. */
+    private @Nullable WrittenValues written;
+
+    /** The mark of objects that this call creates. */
+    private long repeatedNewborn;
+
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> afterwards = new ArrayList<>(0);
     private final Rollback rollback = new Rollback();
@@ -140,6 +146,37 @@ public final class UndoLog extends EntryStack {
     public static long newborn() {
         UndoLog log = current();
         return log == null ? 0 : log.newborn;
+    }
+
+    /**
+     * The innermost scope is of a call that recovery will make again, up to {@link #endRepeatable} or the end of the outermost scope.
+     *
+     * @param to is told what this thread gives to collections
+     */
+    public void beginRepeatable(WrittenValues to) {
+        written = to;
+        repeatedNewborn = newborn;
+    }
+
+    /** That call has ended. */
+    public void endRepeatable() {
+        written = null;
+    }
+
+    /**
+     * Whether nobody has to be told of a write that is not logged, such as that of a constructor: recovery makes it again, and the next checkpoint has
+     * the object as a whole, since none has it yet.
+     */
+    boolean repeatsWritesOf(Marked object) {
+        return written != null && object.reknit$mark() == repeatedNewborn;
+    }
+
+    /** A collection gets an element, a key or a value. */
+    public static void given(@Nullable Object value) {
+        UndoLog log = current();
+        if (log != null && log.written != null) {
+            log.written.given(value);
+        }
     }
 
     // ---- objects whose fields woven code saves
@@ -287,6 +324,7 @@ public final class UndoLog extends EntryStack {
             slot.active = null;
             slot.patience = ScopeSlot.PATIENCE;
             keepsAll = false;
+            written = null;
             arrays.clear();
             clear();
         }

@@ -29,6 +29,7 @@ final class Elements {
 
     /** Takes note of an element that the collection is about to get. */
     void given(@Nullable Object element) {
+        UndoLog.given(element);
         if (!copied && CopyRules.isCopied(element)) {
             copied = true;
         }
@@ -36,8 +37,8 @@ final class Elements {
 
     /** Takes note of several. */
     void given(@Nullable Object[] all) {
-        for (int i = 0; i < all.length && !copied; i++) {
-            given(all[i]);
+        for (Object each : all) {
+            given(each);
         }
     }
 

@@ -102,6 +102,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     final void noteKey(@Nullable Object key) {
+        UndoLog.given(key);
         if (key != null && key.getClass() != ownKeys) {
             boolean stable = hasStableHash(key);
             boolean copied = CopyRules.isCopied(key);
@@ -121,6 +122,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     final void noteValue(@Nullable Object value) {
+        UndoLog.given(value);
         if (value != null && value.getClass() != ownValues) {
             if (CopyRules.isCopied(value)) {
                 foreignValues = true;

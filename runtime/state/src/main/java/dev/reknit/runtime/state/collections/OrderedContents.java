@@ -62,6 +62,7 @@ abstract class OrderedContents<K> {
 
     /** Before a key is put in that may not be there. */
     final void admit(K key, @Nullable UndoLog log) {
+        UndoLog.given(key);
         if (!unstable && key != null && key.getClass() != stable) {
             if (CopyRules.isStable(key)) {
                 stable = key.getClass();
@@ -99,6 +100,7 @@ abstract class OrderedContents<K> {
 
     /** Before a value is put in, or after, but before it is handed out. */
     final void value(@Nullable Object value) {
+        UndoLog.given(value);
         if (!reaching && value != null && value.getClass() != harmless) {
             if (CopyRules.isCopied(value)) {
                 reaching = true;

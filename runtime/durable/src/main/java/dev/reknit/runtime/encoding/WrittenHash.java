@@ -1,0 +1,197 @@
+package dev.reknit.runtime.encoding;
+
+import dev.reknit.runtime.state.Digest;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.WrittenValues;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hash of the values that a call writes, which is the same when the call does the same in another process. For whoever has the lock of the state.
+ *
+ * <p>It has the fields of the objects that were changed, the elements that arrays of the state got, and what collections were given. It follows
+ * what is new there through woven objects, records and unmodifiable collections, {@value #DEPTH} steps far. It is a sum, so that neither the order of a hash
+ * table counts, nor the names of fields, nor a field that was added and is 0.
+ *
+ * <p>A false alarm would keep a program from starting, so the hash says when it cannot tell. It is {@linkplain #UNKNOWN unknown} if the call has met
+ * a part of another state, or more than {@value #MOST} values. It also has the number of writes that were told. That is another where only one of two
+ * processes has a collection that tells of them, or a checkpoint with the array; nothing is compared then.
+ */
+public final class WrittenHash implements WrittenValues {
+    /** In the place of a hash. */
+    public static final long UNKNOWN = 0;
+
+    /** How many bits a hash has: those of the values, and below them those of the count. */
+    public static final int BITS = 40;
+
+    private static final int COUNT_BITS = 16;
+    private static final long COUNT = (1L << COUNT_BITS) - 1;
+
+    /** What the write of an element counts, so that one less of these and one more of a collection do not make the same count. */
+    private static final int OF_ARRAY = 251;
+
+    private static final int MOST = 10_000;
+    private static final int DEPTH = 3;
+
+    /** With more elements, an unmodifiable collection is taken to be an old one. */
+    private static final int MOST_ELEMENTS = 32;
+
+    private static final long SOMETHING = 1;
+    private static final @Nullable Object[] NONE = {};
+
+    private final ObjectTable table;
+    private long sum;
+    private int writes;
+
+    /** How many more values are looked at; negative if the hash is unknown. */
+    private int left;
+
+    /** The class that was met last, and its fields. */
+    private Class<?> type = Object.class;
+
+    private SavedFields fields = SavedFields.of(Object.class);
+
+    WrittenHash(ObjectTable table) {
+        this.table = table;
+    }
+
+    /** Whether two hashes of a call say that it has written other values. */
+    public static boolean differ(long one, long other) {
+        return one != UNKNOWN && other != UNKNOWN && (one & COUNT) == (other & COUNT) && one != other;
+    }
+
+    /** Another call begins. */
+    public void begin() {
+        sum = 0;
+        writes = 0;
+        left = MOST;
+    }
+
+    /** The hash of what was told since the call began. */
+    public long value() {
+        return left < 0
+                ? UNKNOWN
+                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writes & COUNT);
+    }
+
+    @Override
+    public void given(@Nullable Object value) {
+        add(of(value, DEPTH), 1);
+    }
+
+    @Override
+    public void fields(Object holder, @Nullable Object[] before, int from, int to) {
+        if (holder instanceof Saveable && --left >= 0 && isOwn(holder)) {
+            add(of(holder, fieldsOf(holder).changing, DEPTH, before, from, to), 1);
+        }
+    }
+
+    /** Others may be made for a moment, such as those of a message for the log. */
+    @Override
+    public boolean follows(Object array) {
+        return left >= 0 && table.isKnown(array);
+    }
+
+    @Override
+    public void element(int index, @Nullable Object reference, long bits) {
+        add(Digest.mix(Digest.mix(1, index), bits + of(reference, DEPTH)), OF_ARRAY);
+    }
+
+    private void add(long hash, int count) {
+        writes += count;
+        sum += Digest.mix(1, hash);
+    }
+
+    private long of(@Nullable Object value, int depth) {
+        if (--left < 0 || value == null) {
+            return 0;
+        }
+        long plain = Digest.of(value);
+        if (plain != SOMETHING || depth == 0) {
+            return plain;
+        }
+        if (value instanceof Saveable
+                ? !(SaveableSerializer.listener(value) instanceof StateOwner) && isOwn(value)
+                : value instanceof Record) {
+            return SOMETHING + of(value, fieldsOf(value).all, depth - 1, NONE, 0, 0);
+        }
+        return SOMETHING + ofContents(value, depth - 1);
+    }
+
+    /** Reading other collections may run code of the program, or have the call copy their elements. */
+    private long ofContents(Object value, int depth) {
+        long contents = 0;
+        if (value instanceof Optional<?> optional) {
+            contents = of(optional.orElse(null), depth);
+        } else if (!value.getClass().getName().startsWith("java.util.ImmutableCollections$")) {
+            return 0;
+        } else if (value instanceof Collection<?> all && all.size() <= MOST_ELEMENTS) {
+            for (Object each : all) {
+                contents += Digest.mix(0, of(each, depth));
+            }
+        } else if (value instanceof Map<?, ?> all && all.size() <= MOST_ELEMENTS) {
+            for (Map.Entry<?, ?> each : all.entrySet()) {
+                contents += Digest.mix(Digest.mix(1, of(each.getKey(), depth)), of(each.getValue(), depth));
+            }
+        }
+        return contents;
+    }
+
+    private long of(Object holder, Field[] some, int depth, @Nullable Object[] before, int from, int to) {
+        long hash = 0;
+        try {
+            for (Field each : some) {
+                if (each.getType().isPrimitive()) {
+                    hash += Digest.mix(0, bits(each, holder));
+                } else {
+                    Object value = each.get(holder);
+                    hash += Digest.mix(0, of(value, isAmong(value, before, from, to) ? 0 : depth));
+                }
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError("the fields were made accessible", impossible);
+        }
+        return hash;
+    }
+
+    /** Only a woven object is the same object again after a recovery; a record may be an equal one. */
+    private static boolean isAmong(@Nullable Object value, @Nullable Object[] before, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (before[i] == value) {
+                return value instanceof Saveable;
+            }
+        }
+        return false;
+    }
+
+    private static long bits(Field field, Object holder) throws IllegalAccessException {
+        Class<?> type = field.getType();
+        if (type == boolean.class) {
+            return field.getBoolean(holder) ? 1 : 0;
+        }
+        return type == double.class || type == float.class
+                ? Double.doubleToLongBits(field.getDouble(holder))
+                : field.getLong(holder);
+    }
+
+    /** Whether this state is told when others change an object. If not, a call that is run again may meet other values, and the hash is unknown. */
+    private boolean isOwn(Object woven) {
+        if (woven instanceof Marked marked
+                && (marked.reknit$mark() == 0 || table.keeper().keeps(marked))) {
+            return true;
+        }
+        left = -1;
+        return false;
+    }
+
+    private SavedFields fieldsOf(Object object) {
+        if (object.getClass() != type) {
+            fields = SavedFields.of(object.getClass());
+            type = object.getClass();
+        }
+        return fields;
+    }
+}

@@ -1,0 +1,30 @@
+package dev.reknit.runtime.state;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Is told what a thread puts in the place of the old values that its {@link UndoLog} has. Collections tell while they are changed, once the log
+ * {@linkplain UndoLog#beginRepeatable was asked}; fields and arrays are {@linkplain UndoLog#writtenSince looked at afterwards}.
+ */
+public interface WrittenValues {
+    /** A collection gets an element, a key or a value. */
+    void given(@Nullable Object value);
+
+    /**
+     * Fields of a woven object were written.
+     *
+     * @param before has what they referred to, from one index up to another
+     */
+    void fields(Object holder, @Nullable Object[] before, int from, int to);
+
+    /** Whether it is to be told of the elements of an array. */
+    boolean follows(Object array);
+
+    /**
+     * An array has another element.
+     *
+     * @param reference null in an array of primitives
+     * @param bits of the primitive; 0 in an array of references
+     */
+    void element(int index, @Nullable Object reference, long bits);
+}
