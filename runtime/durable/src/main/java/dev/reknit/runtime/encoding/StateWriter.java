@@ -295,7 +295,9 @@ public final class StateWriter {
     }
 
     void call(Object method) {
-        call = method;
+        if (call != method) {
+            call = method;
+        }
     }
 
     void cutAt(int size, Runnable action) {

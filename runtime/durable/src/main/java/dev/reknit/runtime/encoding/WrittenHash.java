@@ -102,7 +102,7 @@ public final class WrittenHash implements WrittenValues {
 
     private void add(long hash, int count) {
         writes += count;
-        sum += Digest.mix(1, hash);
+        sum += spread(hash + 1);
     }
 
     private long of(@Nullable Object value, int depth) {
@@ -130,7 +130,7 @@ public final class WrittenHash implements WrittenValues {
             return 0;
         } else if (value instanceof Collection<?> all && all.size() <= MOST_ELEMENTS) {
             for (Object each : all) {
-                contents += Digest.mix(0, of(each, depth));
+                contents += spread(of(each, depth));
             }
         } else if (value instanceof Map<?, ?> all && all.size() <= MOST_ELEMENTS) {
             for (Map.Entry<?, ?> each : all.entrySet()) {
@@ -145,10 +145,10 @@ public final class WrittenHash implements WrittenValues {
         try {
             for (Field each : some) {
                 if (each.getType().isPrimitive()) {
-                    hash += Digest.mix(0, bits(each, holder));
+                    hash += spread(bits(each, holder));
                 } else {
                     Object value = each.get(holder);
-                    hash += Digest.mix(0, of(value, isAmong(value, before, from, to) ? 0 : depth));
+                    hash += spread(of(value, isAmong(value, before, from, to) ? 0 : depth));
                 }
             }
         } catch (IllegalAccessException impossible) {
@@ -165,6 +165,12 @@ public final class WrittenHash implements WrittenValues {
             }
         }
         return false;
+    }
+
+    /** Makes a value a term of a sum, 0 for 0. A third of the work of {@link Digest#mix}, which the sum goes through in the end. */
+    private static long spread(long value) {
+        long product = value * 0x9E3779B97F4A7C15L;
+        return product ^ product >>> 29;
     }
 
     private static long bits(Field field, Object holder) throws IllegalAccessException {

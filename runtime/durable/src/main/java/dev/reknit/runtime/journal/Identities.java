@@ -32,8 +32,10 @@ public final class Identities implements CallEncoding.Known {
 
     /** Begins with what the next call is given. */
     void begin(JournalOwner owner, UndoLog log) {
-        this.owner = owner;
-        this.log = log;
+        if (this.owner != owner || this.log != log) {
+            this.owner = owner;
+            this.log = log;
+        }
         count = 0;
     }
 

@@ -43,6 +43,9 @@ public final class Journal {
     private final Digests digests = new Digests();
     private final long seed = ThreadLocalRandom.current().nextLong();
 
+    /** Those of one call after the other. */
+    private final RecordedInputs inputs = new RecordedInputs(seed);
+
     /** A position before that of the record that is being appended; 0 if there is none. Other threads may ask. */
     private final AtomicLong appending = new AtomicLong();
 
@@ -59,7 +62,7 @@ public final class Journal {
     private long doneWritten;
 
     /** The call that is being appended, and how: made once, since each call needs them. */
-    private @Nullable JournaledMethod appendedMethod;
+    private int appendedMethod;
 
     private @Nullable RecordedInputs appendedMoment;
     private final RecordWriter writeCall = this::writeCall;
@@ -288,7 +291,7 @@ public final class Journal {
             checkOpen(method);
         }
         RecordedInputs shared = current.shared();
-        return shared == null ? new RecordedInputs(Digest.mix(seed, calls)) : shared.next();
+        return shared == null ? inputs.renew(Digest.mix(seed, calls)) : shared.next();
     }
 
     /**
@@ -386,8 +389,10 @@ public final class Journal {
                 region = asked;
                 declare();
             }
-            appendedMethod = method;
-            appendedMoment = moment;
+            appendedMethod = method.number();
+            if (appendedMoment != moment) { // To store a reference in an old object costs a fence with most collectors.
+                appendedMoment = moment;
+            }
             return append(RecordType.RETURNED, writeCall, noteCall);
         } catch (StoreException unwritten) {
             throw notMade(method, unwritten);
@@ -395,8 +400,8 @@ public final class Journal {
     }
 
     private void writeCall(ByteBuffer to) {
-        int method = Objects.requireNonNull(appendedMethod).number();
-        Entry.write(to, number, method, Objects.requireNonNull(appendedMoment), hash, doneAfter, doneCollections);
+        Entry.write(
+                to, number, appendedMethod, Objects.requireNonNull(appendedMoment), hash, doneAfter, doneCollections);
         identities.write(to);
         arguments.writeTo(to);
     }

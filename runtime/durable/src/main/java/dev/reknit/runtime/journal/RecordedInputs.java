@@ -20,13 +20,13 @@ final class RecordedInputs {
 
     private static final long START_NANOS = System.nanoTime();
 
-    private final long millis;
+    private long millis;
 
     /** As somebody has read it who asked first, or as the log has it. */
     private long nanos;
 
     private boolean hasNanos;
-    private final long seed;
+    private long seed;
 
     /** Null until somebody asks, unless the log has it. */
     private @Nullable Region region;
@@ -43,6 +43,19 @@ final class RecordedInputs {
     RecordedInputs(long seed) {
         this.millis = System.currentTimeMillis();
         this.seed = seed;
+    }
+
+    /** Becomes those of the next call: now, in this place. */
+    RecordedInputs renew(long nextSeed) {
+        millis = System.currentTimeMillis();
+        seed = nextSeed;
+        hasNanos = false;
+        region = null;
+        readings = 0;
+        numbers = null;
+        uuids = null;
+        seeds = 0;
+        return this;
     }
 
     /**

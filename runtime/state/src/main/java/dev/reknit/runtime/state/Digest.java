@@ -31,12 +31,12 @@ public final class Digest {
         return holder instanceof Enum<?> constant ? constant.name().hashCode() : SOMETHING;
     }
 
-    /** The usual ones first. Most that is not a value is of the application, and is told by its name, which is quicker than asking for one type after the other. */
+    /** The usual ones first. Most that is not a value is of the application, and is told by its loader, which is quicker than asking for one type after the other. */
     private static boolean isValue(Object value) {
         return value instanceof String
                 || value instanceof Long
                 || value instanceof Integer
-                || (value.getClass().getName().startsWith("java.") && isValueOfPlatform(value));
+                || (value.getClass().getClassLoader() == null && isValueOfPlatform(value));
     }
 
     private static boolean isValueOfPlatform(Object value) {
