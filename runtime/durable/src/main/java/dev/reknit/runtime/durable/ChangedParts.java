@@ -30,6 +30,9 @@ final class ChangedParts implements ChangedObjects {
 
     private int size;
 
+    /** More objects of which anything may have changed. Mostly nobody asks for those that a checkpoint has just written, and calls wait meanwhile. */
+    private List<Object> unsorted = List.of();
+
     private ChangedParts(@Nullable Map<Object, Set<@Nullable Object>> objects) {
         this.objects = objects;
     }
@@ -50,16 +53,18 @@ final class ChangedParts implements ChangedObjects {
 
     /** Whether nothing was changed. */
     boolean isEmpty() {
-        return objects != null && objects.isEmpty();
+        return objects != null && objects.isEmpty() && unsorted.isEmpty();
     }
 
     /** Whether it is known that an object was changed, or that anything may have been. */
     boolean has(Object object) {
+        sort();
         return objects == null || objects.containsKey(object);
     }
 
     /** The same for a key of a map or an element of a set. */
     boolean has(Object collection, @Nullable Object key) {
+        sort();
         if (objects == null) {
             return true;
         }
@@ -112,8 +117,18 @@ final class ChangedParts implements ChangedObjects {
         return collection instanceof SortedSet<?> set && set.comparator() == null;
     }
 
+    /** What this and another one have. One of the two becomes that, and is returned. */
+    ChangedParts merge(ChangedParts others) {
+        if (isEmpty()) {
+            return others;
+        }
+        add(others);
+        return this;
+    }
+
     /** Adds what was gathered before. */
     void add(ChangedParts others) {
+        others.sort();
         if (others.objects == null) {
             objects = null;
             return;
@@ -127,18 +142,27 @@ final class ChangedParts implements ChangedObjects {
         });
     }
 
-    /** Adds objects of which anything may have changed. */
+    /** Adds objects of which anything may have changed; their list has to stay as it is. */
     void add(List<Object> others) {
+        sort();
         if (size + others.size() > MOST) {
             objects = null;
+        } else {
+            size += others.size();
+            unsorted = others;
         }
-        if (objects != null) {
-            others.forEach(this::changed);
+    }
+
+    private void sort() {
+        for (int i = 0; objects != null && i < unsorted.size(); i++) {
+            objects.put(unsorted.get(i), ALL_KEYS);
         }
+        unsorted = List.of();
     }
 
     /** Has all that was changed written. */
     void writeTo(GraphEncoding encoding) {
+        sort();
         if (objects != null) {
             objects.forEach((object, keys) -> {
                 if (keys == ALL_KEYS) {

@@ -737,9 +737,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     /** What was changed since the last checkpoint in a file; from now on it is gathered anew. */
     ChangedParts take() {
-        ChangedParts taken = ChangedParts.nothing();
-        taken.add(logged);
-        taken.add(changed);
+        ChangedParts taken = logged.merge(changed);
         underWay = changed;
         logged = ChangedParts.nothing();
         changed = ChangedParts.nothing();
