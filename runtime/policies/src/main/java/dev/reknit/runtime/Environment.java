@@ -11,7 +11,6 @@ import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.Slf4jListener;
-import dev.reknit.runtime.metrics.EventCounts;
 import dev.reknit.runtime.metrics.Metrics;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler;
@@ -40,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Safe for use by several threads.
  */
 public final class Environment {
-    private static final Environment SYSTEM = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+    private static final Environment SYSTEM =
+            new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null, BrokenListeners.REPORT, true);
 
     /** How many threads have an environment of their own; while none has, nobody looks for one. */
     private static final AtomicInteger BOUND = new AtomicInteger();
@@ -56,7 +56,7 @@ public final class Environment {
     private final BiConsumer<Object, Throwable> brokenListeners;
     private final AtomicInteger bindings = new AtomicInteger();
     private final AtomicInteger strayAttempts = new AtomicInteger();
-    private final States states = new States();
+    private final States states;
     private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
     private final Configuration configuration = new Configuration(
             Inputs.ofProgram(), PlanBuilder::configurable, this::publish, change -> replan(change::concerns));
@@ -103,6 +103,16 @@ public final class Environment {
             Scheduler scheduler,
             @Nullable RandomGenerator random,
             BiConsumer<Object, Throwable> brokenListeners) {
+        this(clock, scheduler, random, brokenListeners, false);
+    }
+
+    private Environment(
+            Clock clock,
+            Scheduler scheduler,
+            @Nullable RandomGenerator random,
+            BiConsumer<Object, Throwable> brokenListeners,
+            boolean isSystem) {
+        this.states = new States(isSystem);
         this.clock = clock;
         this.scheduler = scheduler;
         this.random = random;
@@ -454,7 +464,7 @@ public final class Environment {
      */
     void publish(Event event, @Nullable Throwable failure, @Nullable Run run) {
         if (event instanceof ExtensionEvent) {
-            part(EventCounts.class, own -> new EventCounts(own.metrics())).count(event.getClass());
+            part(EventCounts.class, EventCounts::new).get(event.getClass()).count();
         }
         Happening happening = new Happening(event, failure, run);
         Telling current = Telling.current();

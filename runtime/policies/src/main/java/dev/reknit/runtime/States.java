@@ -12,27 +12,36 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * The state of policies that outlives a plan: breakers, permits, windows. State of a method is kept with the class, and
- * goes with it; named state stays. Safe for use by several threads.
+ * The state of policies that outlives a plan: breakers, permits, windows. State of a method is kept {@linkplain PerClass
+ * for its class}; named state stays. Safe for use by several threads.
  */
 public final class States {
     /** No class has so many guards on purpose. */
     private static final int MANY = 1_000;
 
-    private final ClassValue<Map<Key, Object>> byClass = new ClassValue<>() {
-        @Override
-        protected Map<Key, Object> computeValue(Class<?> type) {
-            return new ConcurrentHashMap<>();
-        }
-    };
-    private final ClassValue<Map<String, MethodStatus>> methods = new ClassValue<>() {
-        @Override
-        protected Map<String, MethodStatus> computeValue(Class<?> type) {
-            return new ConcurrentHashMap<>();
-        }
-    };
+    private final PerClass<Map<Key, Object>> byClass;
+    private final PerClass<Map<String, MethodStatus>> methods;
     private final Map<Key, Object> byName = new ConcurrentHashMap<>();
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
+
+    /**
+     * Creates one without states.
+     *
+     * @param isSystem whether it is that of the system's environment
+     */
+    States(boolean isSystem) {
+        byClass = maps(isSystem);
+        methods = maps(isSystem);
+    }
+
+    private static <K, V> PerClass<Map<K, V>> maps(boolean isSystem) {
+        return new PerClass<>(isSystem) {
+            @Override
+            protected Map<K, V> computeValue(Class<?> type) {
+                return new ConcurrentHashMap<>();
+            }
+        };
+    }
 
     /** The name of a state within its class, or among named ones. */
     private record Key(String name, Class<?> type) {}

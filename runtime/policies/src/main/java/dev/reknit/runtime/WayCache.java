@@ -27,18 +27,19 @@ final class WayCache {
     /** Plans that were made before these ways were taken; each is removed when its way is laid. */
     private final Map<Class<?>, Plan> prepared = new ConcurrentHashMap<>();
 
-    private final ClassValue<Way> byClass = new ClassValue<>() {
-        @Override
-        protected Way computeValue(Class<?> type) {
-            classes.add(new WeakReference<>(type));
-            return lay(type);
-        }
-    };
+    private final PerClass<Way> byClass;
 
     private WayCache(Optional<Guarded> method, Environment environment, int slots) {
         this.method = method;
         this.environment = environment;
         this.slots = slots;
+        this.byClass = new PerClass<>(environment == Environment.system()) {
+            @Override
+            protected Way computeValue(Class<?> type) {
+                classes.add(new WeakReference<>(type));
+                return lay(type);
+            }
+        };
     }
 
     /**
