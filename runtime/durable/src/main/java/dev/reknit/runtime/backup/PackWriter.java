@@ -14,8 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +32,15 @@ final class PackWriter implements AutoCloseable {
     private static final int INDEX = 2;
     private static final PieceId NONE = new PieceId(0, 0, 0, 0);
 
+    /** For all backups of the program: they only compute, and a backup may be as short as a call. */
+    private static final Executor THREADS =
+            IoThread.pool("reknit-backup", Runtime.getRuntime().availableProcessors());
+
     private final PieceIndex index;
     private final Folder folder;
     private final @Nullable KeyProvider keys;
     private final int packBytes;
     private final Step afterPack;
-    private final ExecutorService threads;
     private final Deque<Turn> turns = new ArrayDeque<>();
     private final List<PieceId> inPack = new ArrayList<>();
     private @Nullable BackupFileWriter pack;
@@ -75,8 +77,6 @@ final class PackWriter implements AutoCloseable {
         this.keys = keys;
         this.packBytes = packBytes;
         this.afterPack = afterPack;
-        int processors = Runtime.getRuntime().availableProcessors();
-        threads = Executors.newFixedThreadPool(processors, task -> IoThread.create("reknit-backup", task));
     }
 
     /**
@@ -91,7 +91,7 @@ final class PackWriter implements AutoCloseable {
     /** The same with another way to compress it. */
     void add(byte[] piece, Function<byte[], PackedRecord> packing, Taker taker) throws IOException {
         FutureTask<Made> task = new FutureTask<>(() -> made(piece, packing));
-        threads.execute(task);
+        THREADS.execute(task);
         turns.add(new Turn(task, piece.length, taker));
         ahead += piece.length;
         takeTurns(Math.min(packBytes, MOST_BYTES_AHEAD), MOST_PIECES_AHEAD);
@@ -201,7 +201,11 @@ final class PackWriter implements AutoCloseable {
     /** What is in no finished pack is gone; the index tells of it still. */
     @Override
     public void close() throws IOException {
-        threads.shutdownNow();
+        for (Turn each : turns) {
+            if (each.piece() != null) {
+                each.piece().cancel(false);
+            }
+        }
         BackupFileWriter unfinished = pack;
         pack = null;
         if (unfinished != null) {

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,26 +15,23 @@ import org.jspecify.annotations.Nullable;
 
 /** The one thread that writes the checkpoints of a store, so that calls neither wait for them nor interrupt them. It ends when it is idle. */
 final class CheckpointWriter {
-    private static final long IDLE_SECONDS = 5;
     private static final long LOOK_MILLIS = 250;
 
     private final ThreadPoolExecutor executor;
     private volatile @Nullable Thread thread;
 
     CheckpointWriter(String store) {
-        executor = new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread created = IoThread.create("reknit-checkpoints " + store, task);
-            thread = created;
-            return created;
-        });
-        executor.allowCoreThreadTimeOut(true);
+        executor = IoThread.pool("reknit-checkpoints " + store, 1);
     }
 
     /** Has a task done, after those before it. */
     CompletableFuture<@Nullable Void> submit(Runnable task) {
         Submitted done = new Submitted(task);
         try {
-            executor.execute(done::run);
+            executor.execute(() -> {
+                thread = Thread.currentThread();
+                done.run();
+            });
         } catch (RejectedExecutionException closed) {
             done.run(); // It finds that the object's store is closed, and says so.
         }

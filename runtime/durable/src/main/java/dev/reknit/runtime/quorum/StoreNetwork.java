@@ -11,7 +11,6 @@ import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +26,6 @@ final class StoreNetwork implements Network, AutoCloseable {
     private static final Pattern URL = Pattern.compile("[a-zA-Z][a-zA-Z0-9+]+:.*");
     private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=[?&;])\\w*password=[^&;#]*[&;]?");
     private static final int MOST_WAITING = 4096;
-    private static final long IDLE_SECONDS = 5;
     private static final long CLOSING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Environment environment = Environment.current();
@@ -132,14 +130,7 @@ final class StoreNetwork implements Network, AutoCloseable {
             this.place = place;
             this.store = store;
             acceptor = new Acceptor(store, new SecureRandom());
-            thread = new ThreadPoolExecutor(
-                    1,
-                    1,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    task -> IoThread.create("reknit-quorum " + place, task));
-            thread.allowCoreThreadTimeOut(true);
+            thread = IoThread.pool("reknit-quorum " + place, 1);
             meters = new MeterSet(environment.metrics(), place);
             meters.gauge(Catalogue.QUORUM_MEMBER_UP, () -> counts.get() ? 1 : 0);
             environment.metrics().show(meters);

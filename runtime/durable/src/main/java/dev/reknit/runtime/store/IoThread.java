@@ -6,6 +6,7 @@ import java.security.PrivilegedAction;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,11 @@ public final class IoThread extends Thread {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             task -> create("reknit-store-io", task));
+
+    private final Object idleness = new Object();
+
+    /** Whether it waits for work in a pool, which wakes it by an interrupt when it is to end; guarded by {@link #idleness}. */
+    private boolean isIdle;
 
     /** What is to be done to a file. */
     @FunctionalInterface
@@ -50,6 +56,42 @@ public final class IoThread extends Thread {
     @SuppressWarnings("removal")
     public static Thread create(String name, Runnable task) {
         return AccessController.doPrivileged((PrivilegedAction<Thread>) () -> new IoThread(name, task));
+    }
+
+    /**
+     * Runs tasks on up to so many threads of this kind, in the order in which they come. Its threads end when they were idle for some seconds, or when it is
+     * shut down; in any other pool they would not hear of that.
+     */
+    public static ThreadPoolExecutor pool(String name, int threads) {
+        return new Pool(name, threads);
+    }
+
+    private static final class Pool extends ThreadPoolExecutor {
+        Pool(String name, int threads) {
+            super(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                IoThread thread = (IoThread) create(name, task);
+                thread.idle(true);
+                return thread;
+            });
+            allowCoreThreadTimeOut(true);
+        }
+
+        @Override
+        protected void beforeExecute(Thread thread, Runnable task) {
+            ((IoThread) thread).idle(false);
+            boolean unused = Thread.interrupted();
+        }
+
+        @Override
+        protected void afterExecute(Runnable task, @Nullable Throwable failure) {
+            ((IoThread) Thread.currentThread()).idle(true);
+        }
+    }
+
+    private void idle(boolean now) {
+        synchronized (idleness) {
+            isIdle = now;
+        }
     }
 
     /** Runs tasks on threads of this kind, each at once. */
@@ -111,7 +153,13 @@ public final class IoThread extends Thread {
         return thrown instanceof IOException io ? io : new IOException(thrown);
     }
 
-    /** Does nothing. */
+    /** Does nothing, unless the thread is between two tasks of a {@linkplain #pool pool}. */
     @Override
-    public void interrupt() {}
+    public void interrupt() {
+        synchronized (idleness) {
+            if (isIdle) {
+                super.interrupt();
+            }
+        }
+    }
 }

@@ -2,6 +2,8 @@ package dev.reknit.runtime.store;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.zip.Deflater;
 
 /**
@@ -15,8 +17,9 @@ public final class PackedRecord {
     /** Of longer ones, so much is tried first: to find that the whole cannot be compressed takes longer than to compress it. */
     private static final int SAMPLE = 8 << 10;
 
-    private static final ThreadLocal<Deflater> DEFLATER =
-            ThreadLocal.withInitial(() -> new Deflater(Deflater.BEST_SPEED));
+    /** Those that are not in use. Each has 256 KiB outside the heap, too much to leave one with every thread that comes by. */
+    private static final Queue<Deflater> DEFLATERS =
+            new ArrayBlockingQueue<>(Runtime.getRuntime().availableProcessors() + 1);
 
     private final int form;
     private final ByteBuffer data;
@@ -63,12 +66,19 @@ public final class PackedRecord {
 
     /** How many bytes it has become; -1 if there is no room for them. */
     private static int deflate(byte[] data, int from, int length, byte[] into, int at) {
-        Deflater deflater = DEFLATER.get();
-        deflater.reset();
-        deflater.setInput(data, from, length);
-        deflater.finish();
-        int packed = deflater.deflate(into, at, into.length - at);
-        return deflater.finished() ? packed : -1;
+        Deflater spare = DEFLATERS.poll();
+        Deflater deflater = spare != null ? spare : new Deflater(Deflater.BEST_SPEED);
+        try {
+            deflater.setInput(data, from, length);
+            deflater.finish();
+            int packed = deflater.deflate(into, at, into.length - at);
+            return deflater.finished() ? packed : -1;
+        } finally {
+            deflater.reset();
+            if (!DEFLATERS.offer(deflater)) {
+                deflater.end();
+            }
+        }
     }
 
     int form() {

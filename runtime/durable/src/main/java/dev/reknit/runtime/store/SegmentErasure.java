@@ -23,7 +23,7 @@ final class SegmentErasure {
     private final RecordEraser eraser;
     private final CRC32C scratch = new CRC32C();
 
-    private ByteBuffer out = ByteBuffer.allocate(CHUNK);
+    private ByteBuffer out = ByteBuffer.allocate(0);
     private long written;
 
     private SegmentErasure(
@@ -65,6 +65,7 @@ final class SegmentErasure {
 
     private void replace(DataFile file) throws IOException {
         deleteUnborn(folder);
+        out = ByteBuffer.allocate((int) Math.min(CHUNK, header.extent()));
         try (DataFile made = folder.create(UNBORN)) {
             made.write(0, header.bytes());
             written = FileHeader.BYTES;

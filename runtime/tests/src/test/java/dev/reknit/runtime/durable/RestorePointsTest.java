@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,7 +28,7 @@ class RestorePointsTest {
     static Instant endOfMillisecond() {
         long now = System.currentTimeMillis();
         while (System.currentTimeMillis() == now) {
-            Thread.onSpinWait();
+            LockSupport.parkNanos(200_000);
         }
         return Instant.ofEpochMilli(now);
     }
