@@ -10,6 +10,7 @@ import dev.reknit.runtime.time.SystemTime;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Folders with stores, and what commands say of them. */
 final class Shelf {
@@ -29,6 +30,9 @@ final class Shelf {
             texts[i] = arguments[i].toString();
         }
         int code = Reknit.run(new PrintWriter(out), new PrintWriter(err), texts);
+        if (code <= Reknit.FOUND && List.of(texts).indexOf("backup") == 0) {
+            MadeBackup.assertComesBack(List.of(texts));
+        }
         return new Said(code, timeless(out.toString()), timeless(err.toString()));
     }
 

@@ -99,5 +99,10 @@ class CommandLineTest {
         environment.configuration().set("reknit.store.default.name", "back");
         assertThat(deposits.applyAsLong(1, 1)).isEqualTo(11);
         assertThat(deposits.applyAsLong(2, 1)).isEqualTo(8);
+        run(0, "restore", backups, "--to", url + "#newest");
+        Stores.of(environment).close();
+        environment.configuration().set("reknit.store.default.name", "newest");
+        assertThat(deposits.applyAsLong(1, 1)).isEqualTo(11);
+        assertThat(deposits.applyAsLong(2, 1)).isEqualTo(108);
     }
 }

@@ -57,6 +57,9 @@ class PostgresBackupTest {
             reknit("restore", backups, "--to", url, "--replace");
             assertThat(deposit(2)).containsExactly(17L, 17L);
             stores.close();
+            reknit("restore", backups, "--to", url, "--replace", "--backup", 1);
+            assertThat(deposit(2)).containsExactly(7L, 7L);
+            stores.close();
 
             environment.configuration().set("reknit.store.default.shared", "on");
             environment.configuration().set("reknit.store.default.name", "carts");

@@ -344,6 +344,10 @@ class TakeoverTest {
         assertThat(ledger(start("restored", "encryption=file:" + keys, "ship.to=" + at("another")))
                         .entries())
                 .containsExactly("confidential");
+        reknit(0, "restore", at("new"), "--to", at("later"), "--key-file", keys);
+        assertThat(ledger(start("later", "encryption=file:" + keys, "ship.to=" + at("third")))
+                        .entries())
+                .containsExactly("confidential", "more");
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -42,27 +43,50 @@ class BackedUpTest {
     static final class Writer {
         @BackedUp({REPORTS, ROOT + "/index"})
         void both(Body body) throws IOException {
+            assertBackedUp(REPORTS);
             body.run();
         }
 
         @Retry(maxRetries = 2, delay = 0, jitter = 0)
         @BackedUp(REPORTS)
         void retried(Body body) throws IOException {
+            assertBackedUp(REPORTS);
             body.run();
         }
 
         @BackedUp(value = REPORTS + "/2026", maxWait = 0)
         void year(Body body) throws IOException {
+            assertBackedUp(REPORTS + "/2026");
             body.run();
         }
 
         @BackedUp(value = REPORTS, maxWait = 0)
-        void impatient() {}
+        void impatient() {
+            assertBackedUp(REPORTS);
+        }
 
         @BackedUp(REPORTS)
         CompletableFuture<String> later(Callable<CompletableFuture<String>> body) throws Exception {
+            assertBackedUp(REPORTS);
             return body.call();
         }
+    }
+
+    /** Restores the backup that was made for the attempt that begins. */
+    private static void assertBackedUp(String folder) {
+        Path path = Path.of(folder);
+        Path shelf = path.resolveSibling("." + path.getFileName() + ".reknit-backup");
+        try (BackupRepository backups = BackupRepository.open(new ReadOnlyFolder(shelf), null)) {
+            List<Backup> all = backups.backups();
+            assertThat(ownFiles(MadeBackups.restored(backups, all.get(all.size() - 1))))
+                    .isEqualTo(ownFiles(Tree.of(path)));
+        }
+    }
+
+    /** Without the backups of a folder within, and the folder that has a link for them. */
+    private static Map<String, String> ownFiles(Map<String, String> tree) {
+        tree.keySet().removeIf(each -> each.isEmpty() || each.contains(".reknit-backup"));
+        return tree;
     }
 
     @BeforeEach

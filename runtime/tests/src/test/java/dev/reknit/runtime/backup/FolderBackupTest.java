@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Folders of the user's own: backed up, and brought back to what they were. */
 @Timeout(300)
 class FolderBackupTest {
+    private final MadeBackups made = new MadeBackups();
+
     @TempDir
     Path above;
 
@@ -37,12 +40,11 @@ class FolderBackupTest {
         return above.resolve("data");
     }
 
-    /** Brings it back to a new place, and compares. */
-    private void assertRestored(BackupRepository backups, Backup backup, Map<String, String> expected)
-            throws IOException {
-        Path target = Files.createTempDirectory(above, "restored");
-        backups.restore(backup, "", target, false, progress -> {});
-        assertThat(Tree.of(target)).isEqualTo(expected);
+    @AfterEach
+    void restoreAll() {
+        try (BackupRepository backups = open()) {
+            made.assertAllComeBack(backups);
+        }
     }
 
     private void fill() throws IOException {
@@ -64,12 +66,10 @@ class FolderBackupTest {
     @Test
     void folder_comesBackWithLinksPermissionsAndTimes() throws IOException {
         fill();
-        Map<String, String> before = Tree.of(data());
         try (BackupRepository backups = open()) {
-            Backup backup = backups.backUp(data(), BackupOptions.DEFAULTS);
+            Backup backup = made.backUp(backups, data(), BackupOptions.DEFAULTS);
             assertThat(backup.kind()).isEqualTo(BackupKind.FULL);
             assertThat(backup.bytes()).isEqualTo(5_000_000 + 3 + 41);
-            assertRestored(backups, backup, before);
         }
     }
 
@@ -78,19 +78,17 @@ class FolderBackupTest {
         fill();
         Tree.awaitClock();
         try (BackupRepository backups = open()) {
-            Backup first = backups.backUp(data(), BackupOptions.DEFAULTS);
-            Backup second = backups.backUp(data(), BackupOptions.DEFAULTS);
+            Backup first = made.backUp(backups, data(), BackupOptions.DEFAULTS);
+            Backup second = made.backUp(backups, data(), BackupOptions.DEFAULTS);
             assertThat(second.read()).isZero();
             assertThat(second.stored()).isZero();
 
             byte[] large = Files.readAllBytes(data().resolve("large"));
             Files.write(data().resolve("large"), "put before all else".getBytes());
             Files.write(data().resolve("large"), large, StandardOpenOption.APPEND);
-            Map<String, String> changed = Tree.of(data());
-            Backup third = backups.backUp(data(), BackupOptions.DEFAULTS);
+            Backup third = made.backUp(backups, data(), BackupOptions.DEFAULTS);
             assertThat(third.read()).isEqualTo(5_000_019);
             assertThat(third.stored()).isLessThan(first.stored() / 2);
-            assertRestored(backups, third, changed);
         }
     }
 
@@ -100,15 +98,17 @@ class FolderBackupTest {
         Tree.write(data().resolve("two"), "22");
         Tree.awaitClock();
         try (BackupRepository backups = open()) {
-            backups.backUp(data(), BackupOptions.DEFAULTS);
+            made.backUp(backups, data(), BackupOptions.DEFAULTS);
             Tree.write(data().resolve("one"), "333");
             Tree.awaitClock();
-            assertThat(backups.backUp(data(), BackupOptions.DEFAULTS).read()).isEqualTo(3);
-            assertThat(backups.backUp(data(), BackupOptions.DEFAULTS).read()).isZero();
-            assertThat(backups.backUp(data(), BackupOptions.DEFAULTS.withKind(BackupKind.DIFFERENTIAL))
+            assertThat(made.backUp(backups, data(), BackupOptions.DEFAULTS).read())
+                    .isEqualTo(3);
+            assertThat(made.backUp(backups, data(), BackupOptions.DEFAULTS).read())
+                    .isZero();
+            assertThat(made.backUp(backups, data(), BackupOptions.DEFAULTS.withKind(BackupKind.DIFFERENTIAL))
                             .read())
                     .isEqualTo(3);
-            assertThat(backups.backUp(data(), BackupOptions.DEFAULTS.withKind(BackupKind.FULL))
+            assertThat(made.backUp(backups, data(), BackupOptions.DEFAULTS.withKind(BackupKind.FULL))
                             .read())
                     .isEqualTo(5);
             assertThat(backups.backups()).extracting(Backup::number).containsExactly(1L, 2L, 3L, 4L, 5L);
@@ -119,7 +119,7 @@ class FolderBackupTest {
     void oneFileAndOneFolder_areRestoredByTheirPaths() throws IOException {
         fill();
         try (BackupRepository backups = open()) {
-            Backup backup = backups.backUp(data(), BackupOptions.DEFAULTS);
+            Backup backup = made.backUp(backups, data(), BackupOptions.DEFAULTS);
             backups.restore(backup, "a/one.txt", above.resolve("x/one-again.txt"), false, progress -> {});
             assertThat(above.resolve("x/one-again.txt")).hasContent("one");
             backups.restore(backup, "nothing", above.resolve("y"), false, progress -> {});
@@ -135,7 +135,7 @@ class FolderBackupTest {
         fill();
         Map<String, String> before = Tree.of(data());
         try (BackupRepository backups = open()) {
-            Backup backup = backups.backUp(data(), BackupOptions.DEFAULTS);
+            Backup backup = made.backUp(backups, data(), BackupOptions.DEFAULTS);
             Files.delete(data().resolve("a/one.txt"));
             Files.delete(data().resolve("link"));
             Tree.write(data().resolve("link/in/the/way"), "x");
@@ -154,7 +154,7 @@ class FolderBackupTest {
     void randomChanges_comeBackAsTheyWereAtEachBackup() throws IOException {
         Random random = new Random(24);
         Files.createDirectory(data());
-        try (BackupRepository backups = open()) {
+        try (BackupRepository backups = BackupRepository.open(DiskFolder.open(above.resolve("history")), null)) {
             List<Map<String, String>> expected = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
                 change(random);
@@ -194,7 +194,7 @@ class FolderBackupTest {
     void repositoryInTheFolder_isLeftOutAndSoIsWhatIsExcluded() throws IOException {
         Tree.write(above.resolve("kept"), "x");
         Tree.write(above.resolve("sub/cache.tmp"), "x");
-        try (BackupRepository backups = open()) {
+        try (BackupRepository backups = BackupRepository.open(DiskFolder.open(above.resolve("within")), null)) {
             BackupOptions options = new BackupOptions(
                     BackupKind.FULL,
                     "",
@@ -234,11 +234,10 @@ class FolderBackupTest {
         }
         try (BackupRepository backups = open()) {
             assertThat(backups.backups()).isEmpty();
-            Backup backup = backups.backUp(data(), BackupOptions.DEFAULTS);
+            Backup backup = made.backUp(backups, data(), BackupOptions.DEFAULTS);
             assertThat(backup.number()).isEqualTo(1);
             assertThat(backup.read()).isLessThan(8_000_000);
             assertThat(backup.stored()).isLessThan(4_000_000);
-            assertRestored(backups, backup, Tree.of(data()));
             assertThat(backups.backups()).containsExactly(backup);
         }
     }
@@ -249,7 +248,7 @@ class FolderBackupTest {
         Files.write(data().resolve("file"), Tree.random(1, 100_000));
         Path pack = above.resolve("backups/00000000000000000001.pack");
         try (BackupRepository backups = open()) {
-            backups.backUp(data(), BackupOptions.DEFAULTS);
+            made.backUp(backups, data(), BackupOptions.DEFAULTS);
             assertThat(backups.verify()).isEmpty();
             byte[] bytes = Files.readAllBytes(pack);
             bytes[50_000] ^= 1;
@@ -257,8 +256,7 @@ class FolderBackupTest {
             assertThat(backups.verify())
                     .anySatisfy(
                             each -> assertThat(each).contains("backup 1 of ").contains("has not all of file"));
-            Backup second = backups.backUp(data(), BackupOptions.DEFAULTS.withKind(BackupKind.FULL));
-            assertRestored(backups, second, Tree.of(data()));
+            made.backUp(backups, data(), BackupOptions.DEFAULTS.withKind(BackupKind.FULL));
             assertThat(backups.verify()).isEmpty();
         }
     }

@@ -17,6 +17,7 @@ import java.lang.ref.Reference;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,6 +55,15 @@ class RestoreCrashTest {
                             null)
                     .replacing(true);
         }
+    }
+
+    @AfterEach
+    void restoreTheBackupItself() throws IOException {
+        SimulatedDisk empty = new SimulatedDisk();
+        try (Folder folder = empty.open()) {
+            restore.all(backups.backups().get(0), folder);
+        }
+        assertThat(state(empty)).isEqualTo(now);
     }
 
     @Test

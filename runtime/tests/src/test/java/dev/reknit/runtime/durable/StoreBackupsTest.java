@@ -18,17 +18,21 @@ import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.Verification;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +44,53 @@ class StoreBackupsTest {
     private static final Instant LATEST = Instant.MAX;
 
     private final SimulatedDisk disk = new SimulatedDisk();
-    private final SimulatedDisk target = new SimulatedDisk();
+    private final BackupRepository backups = BackupRepository.open(new SimulatedDisk().open(), null);
+
+    /** What the object was at each of these backups. */
+    private final Map<Backup, String> expected = new HashMap<>();
+
+    private Backup backUp(World world, Stock north) {
+        Backup backup = StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS);
+        expected.put(backup, north.toString());
+        return backup;
+    }
+
+    @AfterEach
+    void restoreAll() throws IOException {
+        for (Backup each : backups.backups()) {
+            assertThat(restored(backups, each)).as("backup %s", each.number()).isEqualTo(expected.get(each));
+        }
+    }
+
+    private static void schedule(World world, Map<String, String> settings) {
+        settings.forEach(
+                (word, value) -> world.environment().configuration().set("reknit.store.default.backup." + word, value));
+    }
+
+    private static BackupRepository look(Path folder) {
+        return BackupRepository.open(new ReadOnlyFolder(folder), null);
+    }
+
+    /** What the object is in each backup that a schedule has made, by their numbers. */
+    private static Map<Long, String> restored(Path folder, Set<Long> but) throws IOException {
+        Map<Long, String> states = new TreeMap<>();
+        try (BackupRepository scheduled = look(folder)) {
+            for (Backup each : scheduled.backups()) {
+                if (!but.contains(each.number())) {
+                    states.put(each.number(), restored(scheduled, each));
+                }
+            }
+        }
+        return states;
+    }
+
+    private static String restored(BackupRepository from, Backup backup) throws IOException {
+        SimulatedDisk empty = new SimulatedDisk();
+        try (Folder folder = empty.open()) {
+            StoreBackups.restore(from, backup, folder);
+        }
+        return restored(empty);
+    }
 
     private static Store store(World world) {
         return Stores.of(world.environment()).named(Stores.DEFAULT);
@@ -67,7 +117,6 @@ class StoreBackupsTest {
 
     @Test
     void storeInUse_comesBackAsItWasAtEachBackupPositionAndTime() throws Exception {
-        BackupRepository backups = BackupRepository.open(target.open(), null);
         List<String> states = new ArrayList<>();
         List<Instant> times = new ArrayList<>();
         List<Long> positions = new ArrayList<>();
@@ -82,20 +131,13 @@ class StoreBackupsTest {
                 times.add(Instant.now());
                 awaitClock();
                 if (i % 3 == 1) {
-                    made.add(StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS));
+                    made.add(backUp(world, stock));
                 }
             }
         }
         assertThat(made)
                 .extracting(Backup::kind)
                 .containsExactly(BackupKind.FULL, BackupKind.INCREMENTAL, BackupKind.INCREMENTAL);
-        for (int i = 0; i < 3; i++) {
-            SimulatedDisk empty = new SimulatedDisk();
-            try (Folder folder = empty.open()) {
-                StoreBackups.restore(backups, made.get(i), folder);
-            }
-            assertThat(restored(empty)).isEqualTo(states.get(3 * i + 1));
-        }
         for (int i = 0; i < 8; i++) {
             assertThat(restored(restore(backups, made.get(0), LATEST, positions.get(i))))
                     .as("position %s", positions.get(i))
@@ -111,11 +153,10 @@ class StoreBackupsTest {
 
     @Test
     void schedule_backsUpInTimeAndAtTheEndAndHasAllOfTheLog(@TempDir Path folder) throws Exception {
-        Map<String, String> settings =
-                Map.of("to", folder.toString(), "every", "1h", "keep", "3 latest", "atEnd", "on");
-        settings.forEach((word, value) -> System.setProperty("reknit.store.default.backup." + word, value));
         NavigableMap<Long, String> states = new TreeMap<>();
+        Set<Long> checked = new HashSet<>();
         try (World world = new World(World.open(disk.open()), VirtualTime.manual())) {
+            schedule(world, Map.of("to", folder.toString(), "every", "1h", "keep", "3 latest", "atEnd", "on"));
             VirtualTime time = (VirtualTime) world.environment().clock();
             Stock stock = new Stock("north");
             for (int i = 0; i < 50; i++) {
@@ -123,13 +164,18 @@ class StoreBackupsTest {
                 states.put(store(world).durable(), stock.toString());
                 Checkpoints.checkpoint(stock);
                 time.advance(Duration.ofMinutes(10));
+                restored(folder, checked).forEach((number, state) -> {
+                    assertThat(stock).hasToString(state);
+                    checked.add(number);
+                });
             }
             assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
-        } finally {
-            settings.keySet().forEach(word -> System.clearProperty("reknit.store.default.backup." + word));
         }
-        try (BackupRepository backups = BackupRepository.open(new ReadOnlyFolder(folder), null)) {
-            List<Backup> all = backups.backups();
+        assertThat(checked).hasSize(9);
+        assertThat(restored(folder, checked))
+                .isEqualTo(Map.of(10L, states.lastEntry().getValue()));
+        try (BackupRepository scheduled = look(folder)) {
+            List<Backup> all = scheduled.backups();
             assertThat(all).hasSize(3);
             assertThat(Duration.between(all.get(0).ended(), all.get(1).ended()))
                     .isBetween(Duration.ofMinutes(59), Duration.ofMinutes(61));
@@ -137,7 +183,7 @@ class StoreBackupsTest {
                     new ArrayList<>(states.tailMap(all.get(0).position()).keySet());
             assertThat(since).hasSizeGreaterThan(6);
             for (long position : since) {
-                assertThat(restored(restore(backups, all.get(0), LATEST, position)))
+                assertThat(restored(restore(scheduled, all.get(0), LATEST, position)))
                         .isEqualTo(states.get(position));
             }
         }
@@ -147,21 +193,20 @@ class StoreBackupsTest {
     void shortProgramWhoseStoreWasLost_keepsTheBackupOfTheFormerOne(@TempDir Path folder) throws Exception {
         for (int calls : new int[] {9, 1}) {
             try (World world = new World(World.open(new SimulatedDisk().open()), VirtualTime.manual())) {
-                Map.of("to", folder.toString(), "every", "1h", "keep", "1 daily")
-                        .forEach((word, value) ->
-                                world.environment().configuration().set("reknit.store.default.backup." + word, value));
+                schedule(world, Map.of("to", folder.toString(), "every", "1h", "keep", "1 daily"));
                 Stock stock = new Stock("north");
                 for (int i = 0; i < calls; i++) {
                     stock.add("tea", 1);
                 }
             }
         }
-        try (BackupRepository backups = BackupRepository.open(new ReadOnlyFolder(folder), null);
-                Folder again = disk.open()) {
-            assertThat(backups.backups()).extracting(Backup::name).containsExactly("former-store", "");
-            StoreBackups.restore(backups, backups.backups().get(0), again);
+        try (BackupRepository scheduled = look(folder)) {
+            assertThat(scheduled.backups()).extracting(Backup::name).containsExactly("former-store", "");
         }
-        assertThat(restored(disk)).contains("tea=9");
+        assertThat(restored(folder, Set.of()).values())
+                .satisfiesExactly(
+                        former -> assertThat(former).contains("tea=9"),
+                        now -> assertThat(now).contains("tea=1"));
     }
 
     @Test
@@ -191,14 +236,13 @@ class StoreBackupsTest {
     @Test
     void targetThatVanishes_isToldAndCountedAndTheLogWaitsForIt(@TempDir Path above) throws Exception {
         Path mount = above.resolve("mount");
-        System.setProperty(
-                "reknit.store.default.backup.to", mount.resolve("backups").toString());
-        System.setProperty("reknit.store.default.backup.every", "1h");
         VirtualTime time = VirtualTime.manual();
         try (World world = new World(World.open(disk.open()), time)) {
+            schedule(world, Map.of("to", mount.resolve("backups").toString(), "every", "1h"));
             Stock stock = new Stock("north");
             stock.add("tea", 1);
             assertThat(Backups.now().number()).isEqualTo(1);
+            assertThat(restored(mount.resolve("backups"), Set.of())).isEqualTo(Map.of(1L, stock.toString()));
             Files.move(mount, above.resolve("away"));
             Files.createFile(mount);
             stock.count(5);
@@ -217,6 +261,7 @@ class StoreBackupsTest {
             time.advance(Duration.ofMinutes(61));
             assertThat(Backups.schedules(world.environment()).get("default").toString())
                     .contains("failed\"}=1", "written\"}=2", "ft.backup.age{store=\"default\"}=70");
+            assertThat(restored(mount.resolve("backups"), Set.of(1L))).isEqualTo(Map.of(2L, stock.toString()));
             for (int i = 0; i < 5; i++) {
                 stock.add("tea", 1);
                 Checkpoints.checkpoint(stock);
@@ -224,15 +269,11 @@ class StoreBackupsTest {
             assertThat(store(world).first()).as("only the backups have it").isGreaterThan(point.position());
             RestorePoints.restore(stock, point);
             assertThat(stock).hasToString(good);
-        } finally {
-            System.clearProperty("reknit.store.default.backup.to");
-            System.clearProperty("reknit.store.default.backup.every");
         }
     }
 
     @Test
     void deletionOfOneObject_leavesTheMomentsOfTheOthers() throws Exception {
-        BackupRepository backups = BackupRepository.open(target.open(), null);
         Backup first;
         Instant time;
         String then;
@@ -244,20 +285,19 @@ class StoreBackupsTest {
                 north.add("tea", 1);
                 south.add("tea", 1);
             }
-            first = StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS);
+            first = backUp(world, north);
             Checkpoints.delete(Stock.class, "south");
             north.add("tea", 1);
             then = north.toString();
             time = RestorePointsTest.endOfMillisecond();
             north.add("tea", 1);
-            StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS);
+            backUp(world, north);
         }
         assertThat(restored(restore(backups, first, time, Long.MAX_VALUE))).isEqualTo(then);
     }
 
     @Test
     void storeThatWasRestoredToABackup_hasTheMomentsOfItsSecondHistory() throws Exception {
-        BackupRepository backups = BackupRepository.open(target.open(), null);
         Map<Instant, String> states = new HashMap<>();
         for (int run = 0; run < 3; run++) {
             try (World world = new World(disk)) {
@@ -266,7 +306,7 @@ class StoreBackupsTest {
                 north.add("tea", 1);
                 states.put(RestorePointsTest.endOfMillisecond(), north.toString());
                 north.add("tea", 1);
-                StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS);
+                backUp(world, north);
             }
             try (Folder folder = disk.open()) {
                 Backup first = backups.backups().get(0);
@@ -281,7 +321,6 @@ class StoreBackupsTest {
 
     @Test
     void checkpointThatNoBackupHas_isToldOrRefused() throws Exception {
-        BackupRepository backups = BackupRepository.open(target.open(), null);
         Backup first;
         long afterCall;
         long afterUnit;
@@ -290,7 +329,7 @@ class StoreBackupsTest {
             Stock north = new Stock("north");
             north.add("tea", 5);
             Checkpoints.checkpoint(north);
-            first = StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS);
+            first = backUp(world, north);
             north.count(1);
             Checkpoints.checkpoint(north);
             north.add("tea", 1);
@@ -301,7 +340,7 @@ class StoreBackupsTest {
                 north.add("tea", 1);
                 Checkpoints.checkpoint(north);
             }
-            StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS);
+            backUp(world, north);
         }
         StoreRestore restore = new StoreRestore(backups, first.source(), null).replacing(true);
         restore.all(new StoreBackups.Moment(LATEST, afterCall), new SimulatedDisk().open());

@@ -1,0 +1,60 @@
+package dev.reknit.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.store.KeyRing;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Restores each backup that a command of a test has made, at once, and compares it with its folder. */
+final class MadeBackup {
+    private MadeBackup() {}
+
+    /** The command was {@code backup}, with these arguments, and has made one. */
+    static void assertComesBack(List<String> arguments) {
+        Path target = Path.of(arguments.get(arguments.indexOf("--to") + 1));
+        int key = arguments.indexOf("--key-file");
+        List<String> keys = key < 0 ? List.of() : arguments.subList(key, key + 2);
+        try (BackupRepository backups =
+                RepositoryArguments.look(target, key < 0 ? null : KeyRing.ofFile(Path.of(keys.get(1))))) {
+            Backup backup = backups.backups().get(backups.backups().size() - 1);
+            Path scratch = Files.createTempDirectory("restored");
+            try {
+                List<Object> restore =
+                        new ArrayList<>(List.of("restore", target, "--backup", backup.number(), "--to", scratch));
+                restore.addAll(keys);
+                assertThat(Shelf.run(restore.toArray()).err()).isEmpty();
+                compare(backup, scratch);
+            } finally {
+                Scratch.delete(scratch);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void compare(Backup backup, Path restored) throws IOException {
+        Path source = Path.of(backup.source());
+        if (backup.excluded().isEmpty() && backup.missed().isEmpty()) {
+            assertThat(files(restored)).isEqualTo(files(source));
+        }
+        assertThat(files(restored))
+                .allSatisfy(each -> assertThat(restored.resolve(each)).hasSameBinaryContentAs(source.resolve(each)));
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
+            return all.filter(each -> Files.isRegularFile(each) && !each.endsWith("lock"))
+                    .map(folder::relativize)
+                    .sorted()
+                    .toList();
+        }
+    }
+}
