@@ -64,7 +64,7 @@ final class BackupCommand implements Callable<Integer> {
             })
     private BackupKind kind = BackupKind.INCREMENTAL;
 
-    @Option(names = "--name", description = "A name to restore it by. Backups with names are kept.")
+    @Option(names = "--name", description = "A name to restore it by. --keep spares it; forget deletes it.")
     private String name = "";
 
     @Option(

@@ -30,6 +30,7 @@ import picocli.CommandLine.ScopeType;
             BackupCommand.class,
             BackupsCommand.class,
             RestoreCommand.class,
+            ForgetCommand.class,
             StandbyCommand.class,
             TakeoverCommand.class,
             StrandedCommand.class,

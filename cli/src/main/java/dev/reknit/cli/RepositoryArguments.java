@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the folder of a backup repository. */
 final class RepositoryArguments extends KeyArguments {
-    private static final Pattern KEPT = Pattern.compile("\\d{20}\\.(pack|backup)");
+    private static final Pattern KEPT = Pattern.compile("\\d{20}\\.(pack|backup|backup\\.deleted)");
 
     /** To be written; begun if there is none. */
     BackupRepository open(Path folder) {

@@ -27,10 +27,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,12 @@ public final class BackupRepository implements AutoCloseable {
 
     /** So much work a crash may cost. */
     private static final int PACK_BYTES = 32 << 20;
+
+    /** So much of a pack has to be unused for it to be written anew: old backups go all the time, and often leave a little. */
+    private static final double UNUSED_AFTER_KEEP = 0.5;
+
+    /** Whoever deletes a backup wants its room. */
+    private static final double UNUSED_AFTER_DELETE = 0.05;
 
     private static final int MANIFEST = 1;
 
@@ -133,12 +141,19 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     private List<Backup.Manifest> manifests(List<String> damage) throws IOException {
+        return manifests(damage, List.of());
+    }
+
+    /** Of some, nobody is told if they are damaged. */
+    private List<Backup.Manifest> manifests(List<String> damage, Collection<Long> untold) throws IOException {
         List<Backup.Manifest> all = new ArrayList<>();
         for (long each : BackupFile.BACKUP.in(folder)) {
             try {
                 all.add(manifest(each));
             } catch (StoreCorruptException e) {
-                damage.add("" + e.getMessage());
+                if (!untold.contains(each)) {
+                    damage.add("" + e.getMessage());
+                }
             }
         }
         return all;
@@ -241,6 +256,7 @@ public final class BackupRepository implements AutoCloseable {
             long position = work.run(new KnownFiles(lists, pieces), writer);
             Backup done = running.finish(position);
             deleteUnfinished(same, done);
+            BackupNumbers.forgetBelow(folder, done.number());
             return done;
         }
     }
@@ -266,8 +282,10 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /** That of an interrupted backup of the same folder, which it replaces, if no other came later. */
-    private static long nextNumber(List<Backup.Manifest> all, List<Backup.Manifest> same) {
-        long last = all.isEmpty() ? 0 : all.get(all.size() - 1).backup().number();
+    private long nextNumber(List<Backup.Manifest> all, List<Backup.Manifest> same) throws IOException {
+        long last = Math.max(
+                BackupNumbers.lastDeleted(folder),
+                all.isEmpty() ? 0 : all.get(all.size() - 1).backup().number());
         boolean goesOn = !same.isEmpty()
                 && !same.get(0).isFinished()
                 && same.get(0).backup().number() == last;
@@ -455,21 +473,88 @@ public final class BackupRepository implements AutoCloseable {
             Set<Backup> kept = retention.kept(same);
             List<Backup> others =
                     same.stream().filter(each -> !kept.contains(each)).toList();
-            if (others.isEmpty()) {
-                return others;
-            }
-            for (Backup each : others) {
-                folder.delete(BackupFile.BACKUP.name(each.number()));
-            }
-            folder.sync();
-            all.removeIf(each -> others.contains(each.backup()));
-            index = null;
-            if (damage.isEmpty()) { // Nobody knows what a damaged one needs.
-                long unused = new PieceCollector(index(), folder, keys, packBytes).run(all);
-                index = null;
+            if (!others.isEmpty()) {
+                List<Long> numbers = others.stream().map(Backup::number).toList();
+                List<String> more =
+                        delete(numbers, all, damage, UNUSED_AFTER_KEEP).damage();
+                if (damage.isEmpty() && !more.isEmpty()) {
+                    throw new StoreException("No room was freed in " + folder + ", since " + more.get(0), null);
+                }
             }
             return others;
         });
+    }
+
+    /**
+     * The number of a backup.
+     *
+     * @param numberOrName by its number, also one that is damaged or was interrupted
+     * @throws StoreException if there is none, or several have that name
+     */
+    public long numberOf(String numberOrName) {
+        return attempt("find backup " + numberOrName, () -> {
+            List<Long> found = numberOrName.matches("\\d{1,18}")
+                    ? BackupFile.BACKUP.in(folder).stream()
+                            .filter(each -> each == Long.parseLong(numberOrName))
+                            .toList()
+                    : backups().stream()
+                            .filter(each ->
+                                    !each.name().isEmpty() && each.name().equals(numberOrName))
+                            .map(Backup::number)
+                            .toList();
+            if (found.isEmpty()) {
+                throw noSuchBackup(numberOrName);
+            }
+            if (found.size() > 1) {
+                throw new StoreException(
+                        "Several backups in " + folder + " are named " + numberOrName + ". Say which by their numbers: "
+                                + found.stream().map(String::valueOf).collect(Collectors.joining(" ")),
+                        null);
+            }
+            return found.get(0);
+        });
+    }
+
+    private StoreException noSuchBackup(String which) {
+        return new StoreException(
+                "There is no backup " + which + " in " + folder + ". Which there are, says: reknit backups " + folder,
+                null);
+    }
+
+    /**
+     * Deletes backups, also those with names and damaged ones, and frees the room of what only they had. All others stay whole, whatever their kind.
+     *
+     * @param numbers as {@link Backup#number} or {@link #numberOf} gives them; with none, only the room is freed that an interrupted deletion has left
+     * @throws StoreException if one of them is not there, and nothing was deleted; or if it cannot be done, and each of them is whole or gone
+     */
+    public Deletion delete(Collection<Long> numbers) {
+        return attempt("delete backups " + numbers, () -> {
+            List<Long> there = BackupFile.BACKUP.in(folder);
+            for (long each : numbers) {
+                if (!there.contains(each)) {
+                    throw noSuchBackup("" + each);
+                }
+            }
+            List<String> damage = new ArrayList<>();
+            List<Backup.Manifest> all = manifests(damage, numbers);
+            return delete(numbers, all, damage, UNUSED_AFTER_DELETE);
+        });
+    }
+
+    private Deletion delete(Collection<Long> numbers, List<Backup.Manifest> all, List<String> known, double unused)
+            throws IOException {
+        List<String> damage = new ArrayList<>(known);
+        index = null;
+        PieceCollector collector = new PieceCollector(PieceIndex.of(folder, keys), folder, keys, packBytes);
+        SortedSet<Long> gone = new TreeSet<>(numbers);
+        BackupNumbers.delete(folder, gone);
+        BackupFileWriter.discard(folder, BackupFile.PACK);
+        List<Backup.Manifest> left = all.stream()
+                .filter(each -> !gone.contains(each.backup().number()))
+                .toList();
+        Set<PieceId> needed = collector.needed(left, damage);
+        long freed = damage.isEmpty() ? collector.run(needed, unused) : 0; // Nobody knows what a damaged one needs.
+        return new Deletion(List.copyOf(gone), Math.max(0, freed), List.copyOf(damage));
     }
 
     /**

@@ -7,16 +7,17 @@ import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives back the room of pieces that no backup has any more. A pack of which less than half is needed is deleted, once what is needed of it is in
+ * Gives back the room of pieces that no backup has any more. A pack of which too little is needed is deleted, once what is needed of it is in
  * another. After a crash some pieces may be there twice; then one of them is needed by nobody.
  */
 final class PieceCollector {
@@ -33,76 +34,132 @@ final class PieceCollector {
     }
 
     /**
-     * Collects.
+     * Collects. Packs go a few at a time, the emptiest first, so that a full disk needs little room for it.
      *
-     * @param all backups that are left, the unfinished included
-     * @return how many bytes of packs were deleted, less those that were written anew
+     * @param needed the pieces of all backups that are left, the unfinished included
+     * @param unused how much of a pack has to be needed by nobody, from 0 to 1, for it to be written anew
+     * @return by how many bytes of pieces the packs have shrunk
      */
-    long run(List<Backup.Manifest> all) throws IOException {
-        try (PieceReader reader = new PieceReader(index, folder, keys)) {
-            Set<PieceId> needed = needed(all, reader);
-            Map<Long, Long> total = new HashMap<>();
-            Map<Long, Long> used = new HashMap<>();
-            index.all().forEach((id, place) -> {
-                total.merge(place.pack(), (long) place.stored(), Long::sum);
-                used.merge(place.pack(), needed.contains(id) ? (long) place.stored() : 0, Long::sum);
-            });
-            List<Long> sparse = new ArrayList<>();
-            for (long each : index.packs()) {
-                if (2 * used.getOrDefault(each, 0L) <= total.getOrDefault(each, 0L)) {
-                    sparse.add(each);
-                }
+    long run(Set<PieceId> needed, double unused) throws IOException {
+        List<Pack> sparse = packs(needed).stream()
+                .filter(each -> each.total - each.used >= unused * each.total)
+                .sorted(Comparator.comparingLong(each -> each.used))
+                .toList();
+        long freed = 0;
+        List<Pack> batch = new ArrayList<>();
+        long bytes = 0;
+        for (Pack each : sparse) {
+            if (!batch.isEmpty() && (bytes == 0 ? each.used > 0 : bytes + each.used > packBytes)) {
+                freed += replace(batch);
+                batch.clear();
+                bytes = 0;
             }
-            Set<Long> emptied = new HashSet<>(sparse);
-            long moved = move(emptied, needed, reader);
-            reader.close();
-            long freed = 0;
-            for (long each : emptied) {
-                freed += total.getOrDefault(each, 0L);
-                folder.delete(BackupFile.PACK.name(each));
-            }
-            folder.sync();
-            return freed - moved;
+            batch.add(each);
+            bytes += each.used;
         }
+        return batch.isEmpty() ? freed : freed + replace(batch);
     }
 
     /** Moves pieces out of packs that are to be set aside. */
     void rescue(Set<Long> from, Set<PieceId> needed) throws IOException {
-        try (PieceReader reader = new PieceReader(index, folder, keys)) {
-            long unused = move(new HashSet<>(from), needed, reader);
+        long unused = move(packs(needed).stream()
+                .filter(each -> from.contains(each.number))
+                .toList());
+    }
+
+    /** What is in a pack, by the bytes that it takes there. */
+    private static final class Pack {
+        private final long number;
+
+        /** The pieces that are needed, by their offsets. */
+        private final Map<Integer, PieceId> needed = new TreeMap<>();
+
+        private long total;
+        private long used;
+        private boolean isUnreadable;
+
+        Pack(long number) {
+            this.number = number;
         }
     }
 
-    private static Set<PieceId> needed(List<Backup.Manifest> all, PieceReader reader) {
-        Set<PieceId> needed = new HashSet<>();
-        for (Backup.Manifest each : all) {
-            needed.addAll(each.list());
-            new EntryReader(each.list(), each.rest(), reader).forEachRemaining(entry -> needed.addAll(entry.pieces()));
-        }
-        return needed;
+    private Collection<Pack> packs(Set<PieceId> needed) {
+        Map<Long, Pack> packs = new TreeMap<>();
+        index.packs().forEach(each -> packs.put(each, new Pack(each)));
+        index.all().forEach((id, place) -> {
+            Pack pack = packs.computeIfAbsent(place.pack(), Pack::new);
+            pack.total += place.stored();
+            if (needed.contains(id)) {
+                pack.used += place.stored();
+                pack.needed.put(place.offset(), id);
+            }
+        });
+        return packs.values();
     }
 
-    /** Moves what is needed out of packs. One with a piece that cannot be read stays, and is taken out of the set. */
-    private long move(Set<Long> from, Set<PieceId> needed, PieceReader reader) throws IOException {
-        List<PieceId> moving = index.all().entrySet().stream()
-                .filter(each -> from.contains(each.getValue().pack()) && needed.contains(each.getKey()))
-                .map(Map.Entry::getKey)
-                .toList();
-        try (PackWriter writer = new PackWriter(index, folder, keys, packBytes, () -> {})) {
-            for (PieceId each : moving) {
-                long pack = Objects.requireNonNull(index.place(each)).pack();
-                try {
-                    ByteBuffer piece = reader.read(each);
-                    byte[] bytes = new byte[piece.remaining()];
-                    piece.get(bytes);
-                    index.remove(each);
-                    writer.add(bytes, id -> {});
-                } catch (StoreException | IllegalStateException unreadable) {
-                    from.remove(pack);
+    /** One with a piece that cannot be read stays. */
+    private long replace(List<Pack> packs) throws IOException {
+        long freed = -move(packs);
+        for (Pack each : packs) {
+            if (!each.isUnreadable) {
+                folder.delete(BackupFile.PACK.name(each.number));
+                freed += each.total;
+            }
+        }
+        folder.sync();
+        return freed;
+    }
+
+    /** Writes what is needed of packs into new ones, and says how many bytes that took. */
+    private long move(List<Pack> from) throws IOException {
+        try (PieceReader reader = new PieceReader(index, folder, keys);
+                PackWriter writer = new PackWriter(index, folder, keys, packBytes, () -> {})) {
+            for (Pack pack : from) {
+                for (PieceId each : pack.needed.values()) {
+                    byte[] piece = read(reader, each);
+                    if (piece == null) {
+                        pack.isUnreadable = true;
+                    } else {
+                        index.remove(each);
+                        writer.add(piece, reader.packing(pack.number), id -> {});
+                    }
                 }
             }
             writer.flush();
             return writer.stored();
         }
+    }
+
+    private static byte @Nullable [] read(PieceReader reader, PieceId id) throws IOException {
+        try {
+            ByteBuffer piece = reader.read(id);
+            byte[] bytes = new byte[piece.remaining()];
+            piece.get(bytes);
+            return bytes;
+        } catch (StoreException | IllegalStateException unreadable) {
+            return null;
+        }
+    }
+
+    /**
+     * The pieces that backups need.
+     *
+     * @param damage takes, in words, each backup whose list of files cannot be read
+     */
+    Set<PieceId> needed(List<Backup.Manifest> all, List<String> damage) throws IOException {
+        Set<PieceId> needed = new HashSet<>();
+        try (PieceReader reader = new PieceReader(index, folder, keys)) {
+            for (Backup.Manifest each : all) {
+                needed.addAll(each.list());
+                try {
+                    new EntryReader(each.list(), each.rest(), reader)
+                            .forEachRemaining(entry -> needed.addAll(entry.pieces()));
+                } catch (StoreException e) {
+                    damage.add("the list of files of backup " + each.backup().number() + " cannot be read. "
+                            + e.getMessage());
+                }
+            }
+        }
+        return needed;
     }
 }

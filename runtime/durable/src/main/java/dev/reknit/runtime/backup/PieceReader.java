@@ -4,12 +4,14 @@ import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.BackupFileReader;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.PackedRecord;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads pieces, and checks each against its id. For one thread. */
@@ -45,6 +47,11 @@ final class PieceReader implements AutoCloseable {
                     null);
         }
         return piece;
+    }
+
+    /** How the piece that was read last from a pack is compressed again, so that whoever could read it still can. */
+    Function<byte[], PackedRecord> packing(long pack) throws IOException {
+        return pack(pack).wasZstandard() ? PackedRecord::fastest : PackedRecord::of;
     }
 
     /** Where a piece is; throws a {@link StoreException} if it is gone. */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Folders of stores and of backups among the user's files. */
 final class StoreFolders {
     private static final String LOCK = "lock";
-    private static final Pattern KEPT = Pattern.compile("\\d{20}\\.(log|pack|backup)");
+    private static final Pattern KEPT = Pattern.compile("\\d{20}\\.(log|pack|backup|backup\\.deleted)");
 
     private StoreFolders() {}
 

@@ -7,7 +7,7 @@
  * each with its pieces, and the list is made of pieces, too. So each backup is whole by itself, and what is as in the one before takes no room.
  *
  * <p><b>Crashes.</b> A pack or a backup has its name when all of it is safe. Packs come first, then the backup. Nothing that is there is ever changed. So a
- * crash leaves old backups as they were, and what it cost is at most the pack that was being written: the next backup finds the others.
+ * crash leaves old backups as they were, and what it cost is at most the pack that was being written: the next backup finds the others. Deleting goes the other way round: first the backups, then the packs that nobody needs, once what is needed of them is safe in others.
  */
 @NullMarked
 package dev.reknit.runtime.backup;

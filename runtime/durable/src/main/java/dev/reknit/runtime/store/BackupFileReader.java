@@ -15,6 +15,7 @@ public final class BackupFileReader implements AutoCloseable {
     private final Contents contents;
     private final int salt;
     private final CRC32C scratch = new CRC32C();
+    private int lastForm;
 
     private BackupFileReader(String place, DataFile file, FileHeader header, long size, @Nullable KeyProvider keys) {
         this.place = place;
@@ -82,11 +83,17 @@ public final class BackupFileReader implements AutoCloseable {
             throw damaged(offset, "the record is not valid");
         }
         ByteBuffer data = record.limit(Frame.HEADER + length).position(Frame.HEADER);
+        lastForm = Frame.form(record, 0);
         try {
-            return contents.of(Frame.sequence(record, 0), Frame.type(record, 0), Frame.form(record, 0), data);
+            return contents.of(Frame.sequence(record, 0), Frame.type(record, 0), lastForm, data);
         } catch (Contents.AlteredException e) {
             throw damaged(offset, "" + e.getMessage());
         }
+    }
+
+    /** Whether the record that was read last was compressed by Zstandard. */
+    public boolean wasZstandard() {
+        return (lastForm & Frame.ZSTANDARD) != 0;
     }
 
     private StoreCorruptException damaged(long offset, String text) {

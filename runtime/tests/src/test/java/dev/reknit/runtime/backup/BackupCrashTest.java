@@ -2,6 +2,7 @@ package dev.reknit.runtime.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.testkit.crash.CrashScenario;
@@ -9,6 +10,7 @@ import dev.reknit.testkit.crash.CrashSuite;
 import dev.reknit.testkit.crash.Fault;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -148,6 +150,69 @@ class BackupCrashTest {
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).secondCrashes(4).run()
                 : suite.operations(12).secondCrashes(200).run();
+        assertThat(report.crashes()).isGreaterThan(50);
+    }
+
+    /** The oldest and the newest of four backups with names are deleted by hand. */
+    private static final class Deleting implements CrashScenario {
+        private static final List<Long> DELETED = List.of(1L, 4L);
+        private static final List<Long> KEPT = List.of(2L, 3L);
+
+        private final Map<String, byte[]> files;
+        private boolean isBegun;
+        private boolean isDone;
+
+        Deleting(Map<String, byte[]> files) {
+            this.files = files;
+        }
+
+        @Override
+        public void work(Folder folder) throws IOException {
+            for (Map.Entry<String, byte[]> each : files.entrySet()) {
+                try (DataFile file = folder.create(each.getKey())) {
+                    file.write(0, ByteBuffer.wrap(each.getValue()));
+                    file.force();
+                }
+            }
+            folder.sync();
+            isBegun = true;
+            open(folder).delete(DELETED);
+            isDone = true;
+        }
+
+        @Override
+        public void recover(Folder folder) throws IOException {
+            if (!isBegun) {
+                return;
+            }
+            BackupRepository backups = open(folder);
+            List<Long> found = backups.backups().stream().map(Backup::number).toList();
+            assertThat(found).containsAll(KEPT).noneMatch(each -> isDone && DELETED.contains(each));
+            backups.backups().forEach(each -> assertIsWhole(backups, each));
+            Deletion again = backups.delete(
+                    found.stream().filter(each -> !KEPT.contains(each)).toList());
+            assertThat(again.damage()).isEmpty();
+            assertThat(PieceIndex.of(folder, null).all())
+                    .as("two files of each, and one of both")
+                    .hasSize(5);
+            Backup next = backUp(backups, 0);
+            assertThat(next.number()).isGreaterThan(VERSIONS);
+            assertIsWhole(backups, next);
+        }
+    }
+
+    @Test
+    void crashAtEachOperationOfDeletingByHand_leavesTheOthersWholeAndTheNextFreesTheRoom() throws IOException {
+        SimulatedDisk disk = new SimulatedDisk();
+        try (BackupRepository backups = open(disk.open())) {
+            for (int i = 0; i < VERSIONS; i++) {
+                assertIsWhole(backups, backUp(backups, i));
+            }
+        }
+        CrashSuite suite = CrashSuite.of(() -> new Deleting(disk.files()));
+        CrashSuite.Report report = SLOW
+                ? suite.seeds(0, 12).secondCrashes(4).run()
+                : suite.operations(6).secondCrashes(200).run();
         assertThat(report.crashes()).isGreaterThan(50);
     }
 
