@@ -50,6 +50,7 @@ final class CopyCommand implements Callable<Integer> {
         boolean isNew = folder != null && !Files.exists(folder);
         Findings found = null;
         try (Folder from = arguments.place().look()) {
+            arguments.warnOfCluster(arguments.place());
             if (folder != null) {
                 checkIsFolder(folder);
             }

@@ -7,12 +7,17 @@ import dev.reknit.runtime.store.StoreView;
 import java.io.PrintWriter;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Which store a command is about. */
 class StoreArguments extends KeyArguments {
     /** In a store that is in use, what was being written may look like damage; real damage looks the same each time. */
     static final int LOOKS = 5;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
 
     @Parameters(
             index = "0",
@@ -33,6 +38,7 @@ class StoreArguments extends KeyArguments {
 
     final StoreView view(StorePlace store) {
         Folder folder = store.look();
+        warnOfCluster(store);
         KeyProvider given = keys();
         KeyProvider keys = given == null ? new GivenKeys(null) : given;
         StoreView view = StoreView.of(folder, keys);
@@ -42,6 +48,14 @@ class StoreArguments extends KeyArguments {
             view = again;
         }
         return view;
+    }
+
+    /** Says on standard error if a store has become a cluster, so that nobody takes its files for today's. */
+    final void warnOfCluster(StorePlace store) {
+        String warning = ClusterFiles.warning(store.pathIfAny());
+        if (warning != null) {
+            command.commandLine().getErr().println(warning);
+        }
     }
 
     private static boolean isDamaged(StoreView view) {

@@ -136,6 +136,10 @@ record StorePlace(String text) {
 
     /** What is there, and the stores one level below, where the user may have meant one of them. */
     private static String instead(Path folder) throws IOException {
+        String ofCluster = ClusterFiles.instead(folder);
+        if (ofCluster != null) {
+            return ofCluster;
+        }
         List<Path> files;
         try (Stream<Path> all = Files.list(folder)) {
             files = all.sorted().toList();

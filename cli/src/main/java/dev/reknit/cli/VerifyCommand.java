@@ -93,6 +93,7 @@ final class VerifyCommand implements Callable<Integer> {
     private int verified(StorePlace place) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         Findings found = found(place);
+        arguments.warnOfCluster(place);
         for (int i = 1; i < StoreArguments.LOOKS && found.isDamaged(); i++) {
             Findings again = found(place);
             i = again.damage().equals(found.damage()) ? StoreArguments.LOOKS : i;

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,6 +54,38 @@ class CommandsTest {
         JsonNode verify = json(Shelf.run("verify", folder, "--json"));
         assertThat(verify.at("/damaged").asBoolean()).isFalse();
         assertThat(verify.at("/checkpoints").size()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"verify", "list", "show OrderBook main", "show OrderBook main --json", "log OrderBook main"})
+    void storeThatHasBecomeACluster_isSaidToBeOld(String command) throws Exception {
+        List<Object> words = new ArrayList<>(List.of(command.split(" ", -1)));
+        words.add(1, folder);
+        Shelf.Said before = Shelf.run(words.toArray());
+        addMember(folder);
+        assertThat(Shelf.run(words.toArray()))
+                .isEqualTo(new Shelf.Said(
+                        0,
+                        before.out(),
+                        "The store in " + folder + " is of the time before its cluster. What the objects hold now is in"
+                                + " replica-a, which is not read. A member checks its files when it starts. To see the objects,"
+                                + " make a backup (reknit cluster PID backup) and restore it to another folder.\n"));
+    }
+
+    @Test
+    void memberThatWasNeverAlone_hasNoStore(@TempDir Path other) throws Exception {
+        Path member = addMember(other);
+        for (Shelf.Said each :
+                List.of(Shelf.run("show", other), Shelf.run("verify", other), Shelf.run("show", member))) {
+            assertThat(each.code()).isEqualTo(Reknit.CANNOT);
+            assertThat(each.err()).contains("is no store: it has the files of a member of a cluster. A member checks");
+        }
+    }
+
+    private static Path addMember(Path to) throws Exception {
+        Path member = Files.createDirectory(to.resolve("replica-a"));
+        Files.writeString(member.resolve("member"), "a~1");
+        return member;
     }
 
     @Test
