@@ -8,6 +8,7 @@ import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.select.MethodPlan;
+import dev.reknit.weaver.select.PlainReads;
 import dev.reknit.weaver.select.RuleMarks;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,6 +48,7 @@ public final class ClassRewriter extends ClassVisitor {
     private final Map<String, Constant> gates = new LinkedHashMap<>();
     private final Map<String, Constant> stateGates = new LinkedHashMap<>();
     private final Map<FieldModel, Constant> redundantFields = new LinkedHashMap<>();
+    private final Set<String> plainReads;
     private Function<MethodModel, @Nullable LoggingBody> loggingBodies = method -> null;
     private @Nullable Constant durable;
 
@@ -67,6 +69,7 @@ public final class ClassRewriter extends ClassVisitor {
         this.plan = plan;
         this.type = plan.type();
         this.serialVersion = SerialVersion.toKeep(plan, index);
+        this.plainReads = PlainReads.of(plan);
         for (MethodPlan each : plan.methods()) {
             constants(each);
         }
@@ -194,8 +197,14 @@ public final class ClassRewriter extends ClassVisitor {
             initialized = true;
             return new Initializer(new Limits(next));
         }
-        MethodVisitor code = front(next, name, descriptor, name);
+        MethodVisitor code = prologue(next, name, descriptor, name);
         return name.equals("<init>") ? constructor(new Limits(code)) : code;
+    }
+
+    private MethodVisitor prologue(MethodVisitor code, String name, String descriptor, String body) {
+        return plainReads.contains(name + descriptor)
+                ? new ReadPrologue(code, type, type.method(name, descriptor).orElseThrow(), body)
+                : front(code, name, descriptor, body);
     }
 
     /** Has the front of replicas pass on what the application wrote; lambdas run for the replica that made them. */
@@ -250,7 +259,7 @@ public final class ClassRewriter extends ClassVisitor {
         MethodVisitor body = refusing(
                 model.name(),
                 model.descriptor(),
-                new Limits(front(
+                new Limits(prologue(
                         super.visitMethod(bodyAccess, bodyName, model.descriptor(), null, exceptions),
                         model.name(),
                         model.descriptor(),
@@ -381,6 +390,9 @@ public final class ClassRewriter extends ClassVisitor {
         }
         if (plan.replicas() != null) {
             all.add(FrontPrologue.gate(type));
+        }
+        if (!plainReads.isEmpty()) {
+            all.add(ReadPrologue.gate(type));
         }
         return all;
     }

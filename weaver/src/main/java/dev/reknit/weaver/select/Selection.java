@@ -336,7 +336,7 @@ public final class Selection {
     }
 
     /** An annotation on the class is for instance methods with a body that others can call. */
-    private static boolean isCoveredByClass(MethodModel method) {
+    static boolean isCoveredByClass(MethodModel method) {
         return hasBody(method) && !method.isStatic() && !method.has(Opcodes.ACC_PRIVATE);
     }
 

@@ -92,7 +92,7 @@ final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
             throw new IllegalStateException(type.type().getName() + " has an Outbox, which every machine would"
                     + " deliver. Let the caller of the journaled method send its messages");
         }
-        refuseUnguarded(type.type());
+        guardReads(type.type());
         ReplicatedObject made = new ReplicatedObject(self, type, identity, store, environment);
         made.lock.lock();
         try {
@@ -104,24 +104,26 @@ final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
         store.join(made); // Without the lock, which the store takes within its own.
     }
 
-    /** Methods that only read a field are guarded where the class says that it is replicated; others would read what is old here. */
-    private static void refuseUnguarded(Class<?> type) {
+    /** A method that has neither a scope nor a {@link ReadGate} would read what is old here. */
+    private static void guardReads(Class<?> type) {
         for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+            boolean hasGate = ReadGate.switchOn(each);
             List<Method> methods = List.of(each.getDeclaredMethods());
             for (Method method : methods) {
                 int modifiers = method.getModifiers();
                 boolean isOpen = !Modifier.isStatic(modifiers)
                         && !Modifier.isPrivate(modifiers)
                         && !Modifier.isAbstract(modifiers)
+                        && (!hasGate || Modifier.isNative(modifiers))
                         && !method.isSynthetic()
                         && !LOCAL_NAMES.contains(method.getName())
                         && !method.getName().startsWith(GuardedMethod.BODY_PREFIX);
                 String body = GuardedMethod.BODY_PREFIX + method.getName();
                 if (isOpen
                         && methods.stream().noneMatch(other -> other.getName().equals(body))) {
-                    throw new IllegalStateException(
-                            type.getName() + " is to be on several machines, and its method " + method.getName()
-                                    + " would not ask the others. Annotate the class with @Replicated, and build it again");
+                    throw new IllegalStateException(type.getName() + " is to be on several machines, and its method "
+                            + method.getName() + " would not ask the others. See that " + each.getName()
+                            + " is @Checkpointed, and weave it with this version of Reknit");
                 }
             }
         }
@@ -196,6 +198,11 @@ final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
             refuseWithinAnother(site.toString());
             store.awaitNewest(this, site.toString());
         }
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return true;
     }
 
     @Override

@@ -17,6 +17,11 @@ public final class AlternateScope implements StandInScope {
                 .toMethodDescriptorString();
         CheckpointGate gate = CheckpointGate.of(lookup, method.getName(), descriptor);
         return (self, arguments) -> {
+            CommitListener listener =
+                    self == null ? null : InstanceLock.of(self).listener();
+            if (listener != null && listener.isReplicated()) {
+                return standIn.invoke(self, arguments);
+            }
             Scope scope = gate.open(self, arguments);
             Object result;
             try {

@@ -31,6 +31,11 @@ public interface CommitListener {
      */
     default void entering(Site site) {}
 
+    /** Whether other machines have the object, too, so that nobody may wait for its calls within a scope on it. */
+    default boolean isReplicated() {
+        return false;
+    }
+
     /** Whether what a call has logged from a mark on changes an object that {@linkplain InstanceLock#refuse refuses} changes. Does not throw. */
     default boolean isChanged(UndoLog log, int from) {
         return true;

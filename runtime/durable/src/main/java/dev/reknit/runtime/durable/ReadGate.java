@@ -1,0 +1,129 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Scope;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The constant of a durable class with methods that only read, such as getters. They have no scope and take no lock, unless the configuration puts the object on several
+ * machines: then they ask the others first, as all methods of a {@link dev.reknit.Replicated} class do. Woven code is, in the language it was written in,
+ *
+ * <pre>{@code
+ * long balance() {
+ *     if (GATE.hasToAsk(this)) {
+ *         return (Long) GATE.read(this, "balance()J", new Object[] {});    // calls balance() again, within a scope
+ *     }
+ *     ...                                                                  // as it was
+ * }
+ * }</pre>
+ *
+ * <p>Safe for use by several threads.
+ */
+public final class ReadGate {
+    /** By class, from its initializer on. */
+    private static final ClassValue<AtomicReference<@Nullable ReadGate>> GATES = new ClassValue<>() {
+        @Override
+        protected AtomicReference<@Nullable ReadGate> computeValue(Class<?> type) {
+            return new AtomicReference<>();
+        }
+    };
+
+    /** The object that a thread has asked for, and reads. A scope is not always one with the lock. */
+    private static final ThreadLocal<@Nullable Object> READ = new ThreadLocal<>();
+
+    private final MethodHandles.Lookup lookup;
+    private final Map<String, Reader> readers = new ConcurrentHashMap<>();
+
+    /** Whether any object of the class is replicated. Not volatile: its constructor sets it, and so whoever has the object sees it. */
+    private boolean replicated;
+
+    /** {@code body} takes the object and an array of arguments. */
+    private record Reader(CheckpointGate gate, MethodHandle body) {}
+
+    private ReadGate(MethodHandles.Lookup lookup) {
+        this.lookup = lookup;
+    }
+
+    /**
+     * Creates it. Called by the initializer of a woven class, so it does next to nothing.
+     *
+     * @param name of the class, which all constants are given
+     */
+    public static ReadGate of(MethodHandles.Lookup lookup, String name) {
+        ReadGate gate = new ReadGate(lookup);
+        GATES.get(lookup.lookupClass()).set(gate);
+        return gate;
+    }
+
+    /** Has the methods that a class declares look whether their object is replicated; false if it has no gate. */
+    static boolean switchOn(Class<?> type) {
+        ReadGate gate = GATES.get(type).get();
+        if (gate != null) {
+            gate.replicated = true;
+        }
+        return gate != null;
+    }
+
+    /** Whether a method has to leave its call to {@link #read}. */
+    public boolean hasToAsk(Object self) {
+        return replicated && isCalledFromOutside(self);
+    }
+
+    private static boolean isCalledFromOutside(Object self) {
+        return ReplicatedObject.of(self) != null
+                && !InstanceLock.of(self).isHeldByCurrentThread()
+                && READ.get() != self;
+    }
+
+    /**
+     * Calls a method when the object has all calls that have returned anywhere, and while no other is made.
+     *
+     * @param method the name and descriptor of the one that has the code
+     * @throws dev.reknit.NoQuorumException if the others cannot be asked
+     * @throws Throwable what it throws
+     */
+    public @Nullable Object read(Object self, String method, @Nullable Object[] arguments) throws Throwable {
+        Reader reader = readers.get(method);
+        if (reader == null) {
+            reader = find(method);
+            readers.put(method, reader);
+        }
+        Object around = READ.get();
+        Scope scope = reader.gate.open(self, null);
+        Object result;
+        try {
+            READ.set(self);
+            result = reader.body.invokeExact(self, arguments);
+        } catch (Throwable failure) {
+            scope.failed(failure);
+            throw failure;
+        } finally {
+            READ.set(around);
+        }
+        scope.succeeded();
+        return result;
+    }
+
+    private Reader find(String method) throws ReflectiveOperationException {
+        Class<?> owner = lookup.lookupClass();
+        String body = method.substring(0, method.lastIndexOf('('));
+        String descriptor = method.substring(body.length());
+        String name =
+                body.startsWith(GuardedMethod.BODY_PREFIX) ? body.substring(GuardedMethod.BODY_PREFIX.length()) : body;
+        MethodType type = MethodType.fromMethodDescriptorString(descriptor, owner.getClassLoader());
+        return new Reader(
+                CheckpointGate.ofAttempts(lookup, name, descriptor, false),
+                lookup.findSpecial(owner, body, type, owner)
+                        .asFixedArity()
+                        .asType(MethodType.genericMethodType(type.parameterCount() + 1))
+                        .asSpreader(Object[].class, type.parameterCount()));
+    }
+}

@@ -1,0 +1,41 @@
+package dev.reknit.weaver.select;
+
+import dev.reknit.weaver.model.MethodModel;
+import java.util.HashSet;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/** The methods of a durable class that open no scope, since they {@linkplain Changes only read}, and yet have to ask the others if its store turns out to be a cluster. */
+public final class PlainReads {
+    /** These are of the object on this machine. */
+    private static final Set<String> LOCAL =
+            Set.of("toString()Ljava/lang/String;", "hashCode()I", "equals(Ljava/lang/Object;)Z", "finalize()V");
+
+    private PlainReads() {}
+
+    /** Their names and descriptors. A class with replicas is never in a cluster. */
+    public static Set<String> of(ClassPlan plan) {
+        if (plan.durable() == null || plan.replicas() != null || plan.type().isInterface()) {
+            return Set.of();
+        }
+        Set<String> all = new HashSet<>();
+        for (MethodModel each : plan.type().methods()) {
+            if (Selection.isCoveredByClass(each) && isWritten(plan, each) && !isGuarded(plan, each)) {
+                all.add(each.name() + each.descriptor());
+            }
+        }
+        all.removeAll(LOCAL);
+        return all;
+    }
+
+    private static boolean isWritten(ClassPlan plan, MethodModel method) {
+        return !method.isInitializer()
+                && !method.has(Opcodes.ACC_SYNTHETIC)
+                && !Forwarders.contain(plan.type(), method);
+    }
+
+    private static boolean isGuarded(ClassPlan plan, MethodModel method) {
+        MethodPlan woven = plan.method(method.name(), method.descriptor()).orElse(null);
+        return (woven != null && woven.hasState()) || plan.refusal(method.name(), method.descriptor()) != null;
+    }
+}
