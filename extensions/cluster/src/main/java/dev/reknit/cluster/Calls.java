@@ -32,7 +32,9 @@ final class Calls {
     private final Connections connections;
     private final PendingCalls pending;
     private final Reads reads;
+    private final Reports reports;
     private final Monitor monitor;
+    private final Batches batches = new Batches(this::ask, System::nanoTime);
 
     /** Whether the locks of this program are in this log. */
     private volatile boolean fenced;
@@ -43,12 +45,14 @@ final class Calls {
             Connections connections,
             PendingCalls pending,
             Reads reads,
+            Reports reports,
             Monitor monitor) {
         this.settings = settings;
         this.node = node;
         this.connections = connections;
         this.pending = pending;
         this.reads = reads;
+        this.reports = reports;
         this.monitor = monitor;
     }
 
@@ -189,7 +193,7 @@ final class Calls {
             Peer leader = node.leader();
             try {
                 if (leader != null) {
-                    return attempt(leader, entry, here, deadline);
+                    return await(leader, offer(leader, command, entry), here, deadline);
                 }
             } catch (Unanswered no) {
                 last = no;
@@ -200,18 +204,30 @@ final class Calls {
         return null;
     }
 
-    private @Nullable Answer attempt(Peer leader, byte[] entry, CompletableFuture<?> here, long deadline) {
-        CompletableFuture<byte[]> sent =
-                connections.ask(leader, Question.APPEND, to -> to.write(entry), settings.answerTimeout());
+    private CompletableFuture<Answer> offer(Peer leader, Command command, byte[] entry) {
+        return command instanceof Command.Call call
+                        && entry.length <= Batches.MOST_CALL_BYTES
+                        && reports.allKnowBatches()
+                ? batches.append(leader, call)
+                : ask(leader, entry).thenApply(Answer::read);
+    }
+
+    private CompletableFuture<byte[]> ask(Peer leader, byte[] entry) {
+        return connections.ask(leader, Question.APPEND, to -> to.write(entry), settings.answerTimeout());
+    }
+
+    private @Nullable Answer await(
+            Peer leader, CompletableFuture<Answer> sent, CompletableFuture<?> here, long deadline) {
         CompletableFuture<?> either = CompletableFuture.anyOf(sent, here);
         await(either, ANSWER_NANOS);
         while (!either.isDone()) {
             if (!reads.goesOn(deadline) || !leader.equals(node.leader())) {
                 throw Unanswered.of(new TimeoutException("member " + leader + " has not answered"));
             }
+            batches.goOn();
             await(either, ANSWER_NANOS);
         }
-        return here.isDone() ? null : Answer.read(Connections.await(sent));
+        return here.isDone() ? null : Connections.await(sent);
     }
 
     private static void await(CompletableFuture<?> future, long nanos) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaderTimeout how long the others wait for a leader that is silent before they elect another
  * @param maxReadAge how old a state may be that is read without asking the others
  * @param compareEvery the time between comparisons of the states
- * @param snapshotEvery how many entries of the log there are between snapshots
+ * @param snapshotEvery how many calls and other entries there are between snapshots
  * @param loader whose {@code reknit.properties} counts
  * @param tls null if members talk in the clear
  * @param files how backups are written

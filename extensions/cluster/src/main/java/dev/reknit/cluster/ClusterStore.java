@@ -58,8 +58,8 @@ final class ClusterStore implements ReplicatedStore {
         node = new Node(settings, folder, state, reception, monitor);
         connections = new Connections(settings, node, reception);
         reads = new Reads(settings, node, connections, monitor);
-        calls = new Calls(settings, node, connections, pending, reads, monitor);
         reports = new Reports(settings, node, state, connections, monitor, !former.isEmpty());
+        calls = new Calls(settings, node, connections, pending, reads, reports, monitor);
         membership = new Membership(settings, node, state, connections, reports, former);
         admission = new Admission(settings, node, reports, membership, monitor);
         comparison = new Comparison(settings, node, state, connections, reads, monitor);
@@ -153,6 +153,10 @@ final class ClusterStore implements ReplicatedStore {
 
     Cluster cluster() {
         return cluster;
+    }
+
+    ReplicatedState state() {
+        return state;
     }
 
     LeaseStore leases(Duration length) {

@@ -5,7 +5,9 @@ import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,6 +54,26 @@ sealed interface Command {
                     from.readLong(),
                     Wire.readObject(from),
                     Wire.readRest(from));
+        }
+    }
+
+    /** Two or more calls, which are made as if each had an entry of its own. Older versions do not know it: see {@link Reports#allKnowBatches}. */
+    record Batch(List<Call> calls) implements Command {
+        @Override
+        public void write(DataOutput to) throws IOException {
+            to.writeByte(10);
+            to.writeInt(calls.size());
+            for (Call each : calls) {
+                Wire.write(each.encoded(), to);
+            }
+        }
+
+        private static Batch read(DataInputStream from) throws IOException {
+            List<Call> calls = new ArrayList<>();
+            for (int left = from.readInt(); left > 0; left--) {
+                calls.add((Call) Command.read(Wire.readBytes(from)));
+            }
+            return new Batch(calls);
         }
     }
 
@@ -107,7 +129,7 @@ sealed interface Command {
         }
     }
 
-    /** The call of an earlier entry is given up. */
+    /** An earlier call is given up; {@code index} is its {@linkplain ReplicatedState#place place}. */
     record Skip(long index) implements Command {
         @Override
         public void write(DataOutput to) throws IOException {
@@ -188,6 +210,7 @@ sealed interface Command {
                             from.readLong(),
                             from.readLong());
                 case 9 -> new Hold(from.readUTF(), from.readLong(), from.readBoolean());
+                case 10 -> Batch.read(from);
                 default ->
                     throw new IllegalStateException("The log has an entry of kind " + kind
                             + ", which this version of Reknit does not know. Update this member");

@@ -1,6 +1,5 @@
 package dev.reknit.cluster;
 
-import dev.reknit.NoQuorumException;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.encoding.StateHash;
 import dev.reknit.runtime.store.ReplicatedStore;
@@ -209,11 +208,13 @@ final class Comparison {
             byte[] answer =
                     Connections.await(connections.ask(from, Question.OBJECT, to -> Wire.write(object, to), TRANSFER));
             ReplicatedStore.Saved saved = Wire.read(answer, in -> Wire.readSaved(in, true));
-            reads.await(saved.index(), WHAT);
+            if (!reads.await(() -> node.machine().place() >= saved.index())) {
+                return false;
+            }
             AtomicBoolean adopted = new AtomicBoolean();
             state.with(object, here -> adopted.set(here.adopt(saved)));
             return adopted.get();
-        } catch (Unanswered | NoQuorumException away) {
+        } catch (Unanswered away) {
             return false;
         }
     }

@@ -40,6 +40,7 @@ final class Machine extends BaseStateMachine {
 
     private final ReplicatedState state;
     private final Monitor monitor;
+    private final int snapshotEvery;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
     /** Tells of each entry that was applied. */
@@ -50,11 +51,15 @@ final class Machine extends BaseStateMachine {
 
     private volatile TermIndex applied = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
 
+    /** The place of the last snapshot. Ratis counts entries, which may have many calls. */
+    private volatile long savedPlace = RaftLog.INVALID_LOG_INDEX;
+
     private volatile Roster roster = new Roster(RaftLog.INVALID_LOG_INDEX, "");
 
-    Machine(ReplicatedState state, Monitor monitor) {
+    Machine(ReplicatedState state, Monitor monitor, int snapshotEvery) {
         this.state = state;
         this.monitor = monitor;
+        this.snapshotEvery = snapshotEvery;
     }
 
     @Override
@@ -76,7 +81,7 @@ final class Machine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         load();
-        monitor.installed(applied.getIndex());
+        monitor.installed(place());
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -96,6 +101,7 @@ final class Machine extends BaseStateMachine {
         try (DataInputStream from = new DataInputStream(new BufferedInputStream(new FileInputStream(file)))) {
             state.read(from);
         }
+        savedPlace = state.place(newest.getIndex());
         setLastAppliedTermIndex(newest.getTermIndex());
         advance();
     }
@@ -114,6 +120,7 @@ final class Machine extends BaseStateMachine {
         FileInfo info = new FileInfo(file, MD5FileUtil.computeAndSaveMd5ForFile(file.toFile()));
         MemberFolder.syncName(file);
         room.set(Math.max(UNSAVED_BYTES, Files.size(file)));
+        savedPlace = state.place(last.getIndex());
         SingleFileSnapshotInfo unused = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
         return last.getIndex();
     }
@@ -182,6 +189,11 @@ final class Machine extends BaseStateMachine {
         return applied;
     }
 
+    /** As {@link ReplicatedState#place}. */
+    long place() {
+        return state.place(applied.getIndex());
+    }
+
     /** Waits a while for the entry after one. An interrupt ends that, and is kept. */
     void awaitAfter(TermIndex entry, long nanos) {
         synchronized (progress) {
@@ -201,6 +213,6 @@ final class Machine extends BaseStateMachine {
     }
 
     boolean isSaveDue() {
-        return room.get() <= 0;
+        return room.get() <= 0 || place() - savedPlace >= snapshotEvery;
     }
 }

@@ -68,15 +68,15 @@ final class Monitor {
     }
 
     static List<MemberStatus> statuses(List<Report> all) {
-        long furthest = all.stream().mapToLong(Report::applied).max().orElse(0);
+        long furthest = all.stream().mapToLong(Report::place).max().orElse(0);
         return all.stream()
                 .map(each -> new MemberStatus(
                         each.peer().name(),
                         each.peer().address(),
                         each.role(),
                         each.term(),
-                        each.applied(),
-                        each.answers() ? furthest - each.applied() : -1,
+                        each.place(),
+                        each.answers() ? furthest - each.place() : -1,
                         each.problem()))
                 .toList();
     }

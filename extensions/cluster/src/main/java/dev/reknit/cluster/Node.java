@@ -53,7 +53,7 @@ final class Node implements AutoCloseable {
         this.reception = reception;
         this.monitor = monitor;
         this.self = settings.peer(settings.self());
-        this.machine = new Machine(state, monitor);
+        this.machine = new Machine(state, monitor, settings.snapshotEvery());
     }
 
     // ---- its life
@@ -66,7 +66,7 @@ final class Node implements AutoCloseable {
         }
         checkPort();
         self = new Peer(folder.id(), self.address());
-        machine = new Machine(state, monitor);
+        machine = new Machine(state, monitor, settings.snapshotEvery());
         state.clear();
         damage = null;
         RaftServer built = build(self, machine);

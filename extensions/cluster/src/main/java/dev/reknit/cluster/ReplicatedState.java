@@ -34,9 +34,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the log amounts to: all objects, the calls that were made, the leases, and the time. The same for all members that are at the same place in the log. Safe for use by several threads; one
  * thread {@linkplain #apply applies} the entries. What is not synchronized answers also while a call runs.
+ *
+ * <p>Calls are known by their <i>place</i>: the index that their entry would have if no calls had ever shared one. Objects, messages and operators know no other index, so one call
+ * of a batch can be given up.
  */
 final class ReplicatedState {
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+
+    /** Is written until there is a batch, so that members which know none can be sent a snapshot. */
+    private static final int WITHOUT_BATCHES = 2;
 
     private final Listener listener;
     private final Set<Long> givenUp;
@@ -58,6 +64,9 @@ final class ReplicatedState {
 
     /** The time of the last call, which never goes back. */
     private volatile long millis;
+
+    /** How many calls have followed another one within an entry. */
+    private volatile long batched;
 
     private @Nullable Sample sample;
     private volatile boolean uncompared;
@@ -85,7 +94,7 @@ final class ReplicatedState {
         default void skipped(Member object, long index) {}
     }
 
-    /** {@code givenUp}: entries whose calls are passed over. */
+    /** {@code givenUp}: the places of calls that are passed over. */
     ReplicatedState(Listener listener, Set<Long> givenUp) {
         this.listener = listener;
         this.givenUp = givenUp;
@@ -101,7 +110,9 @@ final class ReplicatedState {
     synchronized Answer apply(long index, Command command, boolean answered) {
         byte[] result = null;
         if (command instanceof Call call) {
-            result = make(index, call, answered);
+            result = make(place(index), call, answered);
+        } else if (command instanceof Command.Batch batch) {
+            result = make(index, batch, answered);
         } else if (command instanceof Found found) {
             found(found);
         } else if (command instanceof Command.Reserve reserve) {
@@ -114,20 +125,30 @@ final class ReplicatedState {
         } else if (command instanceof Command.Hold hold) {
             leases.hold(hold, index);
         } else {
-            sample(index);
+            sample(place(index));
         }
         return new Answer(index, result == null ? Wire.NOTHING : result);
     }
 
-    private byte @Nullable [] make(long index, Call call, boolean answered) {
+    @SuppressWarnings("NonAtomicVolatileUpdate") // It has the monitor.
+    private byte[] make(long index, Command.Batch batch, boolean answered) {
+        List<byte[]> results = new ArrayList<>();
+        for (Call each : batch.calls()) {
+            batched += results.isEmpty() ? 0 : 1;
+            results.add(Objects.requireNonNullElse(make(place(index), each, answered), Wire.NOTHING));
+        }
+        return answered ? Answer.joined(results) : Wire.NOTHING;
+    }
+
+    private byte @Nullable [] make(long place, Call call, boolean answered) {
         ObjectState object = objects.get(call.object()); // Whoever sends a call has seen that it is there.
         if (!sessions.add(call.process(), call.number()) || object == null) {
             return null;
         }
         advance(call.millis());
         uncompared = true;
-        if (givenUp.contains(index)) {
-            listener.skipped(call.object(), index);
+        if (givenUp.contains(place)) {
+            listener.skipped(call.object(), place);
             return null;
         }
         for (long each : call.tokens()) {
@@ -136,7 +157,7 @@ final class ReplicatedState {
                 return null;
             }
         }
-        Outcome outcome = object.make(new TimedCall(index, millis, call.call()));
+        Outcome outcome = object.make(new TimedCall(place, millis, call.call()));
         Replica replica = object.replica();
         if (outcome != null && replica != null) {
             boolean isOwn = listener.made(call, outcome, replica);
@@ -214,6 +235,16 @@ final class ReplicatedState {
     }
 
     // ---- how it stands
+
+    /** The place that the state is at, given the last entry that it has as a whole: while a call runs, the one before it. */
+    long place(long index) {
+        return index + batched;
+    }
+
+    /** By how much places are ahead of indexes; 0 until there is a batch. */
+    long batched() {
+        return batched;
+    }
 
     Set<String> admitted() {
         return admitted;
@@ -338,7 +369,12 @@ final class ReplicatedState {
     // ---- snapshots
 
     synchronized void write(DataOutput to) throws IOException {
-        to.writeInt(VERSION);
+        if (batched == 0) {
+            to.writeInt(WITHOUT_BATCHES);
+        } else {
+            to.writeInt(VERSION);
+            to.writeLong(batched);
+        }
         to.writeLong(millis);
         sessions.write(to);
         to.writeInt(objects.size());
@@ -374,6 +410,7 @@ final class ReplicatedState {
             throw new UnsupportedOperationException("Its snapshot is of version " + version
                     + ", and this version of Reknit reads up to " + VERSION + ". Update it");
         }
+        long ahead = version > WITHOUT_BATCHES ? from.readLong() : 0;
         millis = from.readLong();
         sessions.read(from);
         readObjects(from, version > 1);
@@ -394,6 +431,7 @@ final class ReplicatedState {
                 reserved.put(Wire.readObject(from), from.readUTF());
             }
         }
+        batched = ahead;
     }
 
     private void readObjects(DataInput from, boolean indexed) throws IOException {

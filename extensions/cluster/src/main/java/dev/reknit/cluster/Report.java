@@ -1,7 +1,7 @@
 package dev.reknit.cluster;
 
 import dev.reknit.runtime.store.MemberStatus.Role;
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +16,7 @@ import java.util.List;
  * @param configured its list of members
  * @param problem empty if there is none
  * @param peers the members, as far as it knows; none if it is new
+ * @param batched as {@link ReplicatedState#batched}; negative if it has not said, as versions do that know no batches
  */
 record Report(
         Peer peer,
@@ -26,14 +27,15 @@ record Report(
         boolean inherits,
         String configured,
         String problem,
-        List<Peer> peers) {
+        List<Peer> peers,
+        long batched) {
     private static final int MOST_TEXT = 2_000;
 
     static Report unreachable(Peer peer, String why) {
-        return new Report(peer, Role.UNREACHABLE, -1, -1, -1, false, "", why, List.of());
+        return new Report(peer, Role.UNREACHABLE, -1, -1, -1, false, "", why, List.of(), -1);
     }
 
-    static Report read(DataInput from) throws IOException {
+    static Report read(DataInputStream from) throws IOException {
         List<Peer> peers = new ArrayList<>();
         for (int left = from.readInt(); left > 0; left--) {
             peers.add(Peer.read(from));
@@ -47,7 +49,8 @@ record Report(
                 from.readBoolean(),
                 from.readUTF(),
                 from.readUTF(),
-                peers);
+                peers,
+                from.available() > 0 ? from.readLong() : -1);
     }
 
     void write(DataOutput to) throws IOException {
@@ -63,6 +66,16 @@ record Report(
         to.writeBoolean(inherits);
         to.writeUTF(configured);
         to.writeUTF(problem.substring(0, Math.min(problem.length(), MOST_TEXT)));
+        to.writeLong(batched);
+    }
+
+    /** As {@link ReplicatedState#place}. */
+    long place() {
+        return applied + Math.max(0, batched);
+    }
+
+    boolean knowsBatches() {
+        return batched >= 0;
     }
 
     boolean answers() {

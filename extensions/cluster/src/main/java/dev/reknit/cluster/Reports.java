@@ -18,6 +18,9 @@ final class Reports {
     private final Monitor monitor;
     private final boolean inherits;
 
+    /** Whether all have said that they know batches, when all were asked last. */
+    private volatile boolean updated;
+
     Reports(
             ClusterSettings settings,
             Node node,
@@ -47,7 +50,8 @@ final class Reports {
                 state.problems().stream().findFirst().orElse(node.member() == null ? monitor.whyOut() : ""),
                 members == null
                         ? List.of()
-                        : members.getAllPeers().stream().map(Peer::of).toList());
+                        : members.getAllPeers().stream().map(Peer::of).toList(),
+                state.batched());
     }
 
     private Role role() {
@@ -69,7 +73,14 @@ final class Reports {
         }
         node.peers().forEach(each -> byName.put(each.name(), each.anyFolder()));
         byName.put(settings.self(), node.self());
-        return of(byName.values());
+        List<Report> all = of(byName.values());
+        updated = node.member() != null && all.stream().allMatch(Report::knowsBatches);
+        return all;
+    }
+
+    /** Whether a {@link Command.Batch} stops no member that would go on without it. Once the log has one, none is asked any more. */
+    boolean allKnowBatches() {
+        return updated || state.batched() > 0;
     }
 
     List<Report> of(Collection<Peer> peers) {

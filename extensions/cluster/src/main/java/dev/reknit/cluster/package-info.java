@@ -2,7 +2,7 @@
  * Durable objects that several machines have at the same time, by Raft. Start reading at {@link dev.reknit.cluster.ClusterStore}.
  *
  * <p><b>A call.</b> The woven method encodes its arguments ({@link dev.reknit.runtime.journal.OrderedCalls}) and does not run its body. {@link dev.reknit.cluster.Calls} sends
- * the call to the leader, with the number that it has in its process. When a majority has it on disk, each member applies it: {@link dev.reknit.cluster.ReplicatedState} passes over
+ * the call to the leader, with the number that it has in its process, and in one entry with others that wait ({@link dev.reknit.cluster.Batches}). When a majority has it on disk, each member applies it: {@link dev.reknit.cluster.ReplicatedState} passes over
  * what was made before, sets the time, which never goes back, and has the object run the body as a journal is run again after a crash. The caller gets
  * what the leader's body returned, or what the body returns or throws in its own process.
  *

@@ -77,7 +77,9 @@ class KilledMembersTest {
         for (int round = 0; round < ROUNDS; round++) {
             round("round" + round, faults.get(round % faults.size()), counts);
         }
+        counts.put("batched", Integer.valueOf(running.get("a").ask("batched")));
         System.out.println(ROUNDS + " rounds: " + counts);
+        assertThat(counts.get("batched")).isGreaterThan(ROUNDS);
         assertThat(counts.get("calls")).isGreaterThan(ROUNDS * 20);
         for (String each : NAMES) {
             assertThat(Files.readAllLines(folder.resolve(each + ".err"))).noneMatch(line -> line.contains("Diverged"));
@@ -86,8 +88,9 @@ class KilledMembersTest {
 
     private void round(String article, Fault fault, Map<String, Integer> counts) throws Exception {
         String victim = chance.nextBoolean() ? running.get("a").ask("leader") : NAMES.get(chance.nextInt(NAMES.size()));
+        int beside = chance.nextInt(6);
         Clients clients =
-                new Clients(NAMES, (member, amount) -> running.get(member).ask(article, amount));
+                new Clients(NAMES, (member, amount) -> running.get(member).ask(article, amount, beside));
         Waiting.pass(chance.nextInt(200));
         harm(fault, victim);
         Waiting.pass(200 + chance.nextInt(1_600));

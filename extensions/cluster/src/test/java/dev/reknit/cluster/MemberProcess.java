@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,17 +73,33 @@ final class MemberProcess implements AutoCloseable {
                 .exceptionally(killed -> null);
     }
 
-    /** Takes lines such as {@code ARTICLE 5}, {@code ARTICLE 0} to read, and {@code leader}. */
+    /** Takes lines such as {@code ARTICLE 5 3} to add five beside three other calls, {@code ARTICLE 0 0} to read, {@code leader} and {@code batched}. */
     public static void main(String[] arguments) throws Exception {
         TestMember member = member(arguments);
         Stock object = member.make(Stock.class, "Inventory", "one");
         serve(words -> {
             if (words.length == 1) {
-                return member.leader();
+                return words[0].equals("leader") ? member.leader() : member.batched();
             }
             int amount = Integer.parseInt(words[1]);
-            return amount == 0 ? object.left(words[0]) : object.put(words[0], amount);
+            if (amount == 0) {
+                return object.left(words[0]);
+            }
+            crowd(object, Integer.parseInt(words[2]));
+            return object.put(words[0], amount);
         });
+    }
+
+    /** Begins other calls, so that the next one is likely to share its entry. */
+    private static void crowd(Stock object, int calls) throws InterruptedException {
+        CountDownLatch begun = new CountDownLatch(calls);
+        for (int i = 0; i < calls; i++) {
+            var unused = Waiting.beside(() -> {
+                begun.countDown();
+                object.put("beside", 1);
+            });
+        }
+        begun.await();
     }
 
     static TestMember member(String[] arguments) {
@@ -135,7 +152,12 @@ final class MemberProcess implements AutoCloseable {
 
     /** As {@link Clients.Through#ask}. */
     int ask(String article, int amount) {
-        String answer = ask(article + " " + amount);
+        return ask(article, amount, 0);
+    }
+
+    /** The same, but a call is made beside so many others. */
+    int ask(String article, int amount, int beside) {
+        String answer = ask(article + " " + amount + " " + beside);
         if (answer.startsWith(REFUSED) || (answer.equals(UNKNOWN) && amount == 0)) {
             throw new NoQuorumException(answer, null);
         } else if (answer.equals(UNKNOWN)) {

@@ -119,7 +119,7 @@ class ReplicatedStateTest {
     }
 
     private static String call(ReplicatedState in, long number, char what, long millis, long... tokens) {
-        Command call = new Command.Call(tokens, PROCESS, number, millis, OBJECT, new byte[] {(byte) what});
+        Command call = of(number, what, millis, tokens);
         byte[] answer = in.apply(number, Command.read(call.encoded()), true).result();
         return answer.length == 0 ? "-" : new String(answer);
     }
@@ -132,6 +132,52 @@ class ReplicatedStateTest {
         assertThat(call(state, 2, 'c', 5)).isEqualTo("-");
         assertThat(call(state, 1, 'd', 5)).isEqualTo("-");
         assertThat(text.text).hasToString("abcd");
+    }
+
+    private static Command.Call of(long number, char what, long millis, long... tokens) {
+        return new Command.Call(tokens, PROCESS, number, millis, OBJECT, new byte[] {(byte) what});
+    }
+
+    private static List<String> batch(ReplicatedState in, long index, Command.Call... calls) {
+        Command batch = Command.read(new Command.Batch(List.of(calls)).encoded());
+        return in.apply(index, batch, true).split(calls.length).stream()
+                .map(each -> each.result().length == 0 ? "-" : new String(each.result()))
+                .toList();
+    }
+
+    @Test
+    void callsOfABatch_haveTheirOwnNumberTimeAndLocks() {
+        Text text = found(state, "ab");
+        state.apply(1, new Command.Take("lock", PROCESS, "a", 1, 0, 1, 0), false);
+        call(state, 2, 'c', 5);
+        assertThat(batch(state, 3, of(3, 'd', 7, 2), of(2, 'c', 5), of(4, 'x', 7, 1), of(5, 'e', 9), of(5, 'e', 9)))
+                .containsExactly("abcd", "-", "-", "abcde", "-");
+        assertThat(text.times).containsExactly(5L, 7L, 9L);
+        assertThat(told).containsExactly("2 abc", "3 abcd", "4 StoreException", "5 abcde");
+    }
+
+    @Test
+    void callOfABatch_isSkippedOrGivenUpAlone_alsoAfterASnapshot() throws IOException {
+        found(state, "ab");
+        batch(state, 10, of(1, 'c', 1), of(2, '!', 1), of(3, 'd', 1));
+        assertThat(state.find(OBJECT).stuck().index()).isEqualTo(11);
+        assertThat(state.place(10)).isEqualTo(12);
+        ReplicatedState restarted = copy(state);
+        Text text = new Text();
+        restarted.join(text);
+        restarted.apply(11, new Command.Skip(11), false);
+        restarted.apply(12, new Command.Skip(11), false);
+        batch(restarted, 96, of(4, 'e', 1), of(5, 'x', 1), of(6, 'f', 1));
+        assertThat(text.text).hasToString("abcdef");
+    }
+
+    @Test
+    void snapshot_isOfTheFormerVersionUntilThereIsABatch() {
+        found(state, "ab");
+        call(state, 1, 'c', 1);
+        assertThat(Wire.bytes(state::write)).startsWith(0, 0, 0, 2);
+        batch(state, 2, of(2, 'd', 1), of(3, 'e', 1));
+        assertThat(Wire.bytes(state::write)).startsWith(0, 0, 0, 3);
     }
 
     @Test

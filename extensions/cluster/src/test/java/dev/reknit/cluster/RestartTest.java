@@ -71,6 +71,12 @@ class RestartTest {
         assertThatThrownBy(() -> alone.left("nut"))
                 .isInstanceOf(NoQuorumException.class)
                 .hasMessageContaining("Inventory.left(String) was not called: member a has not reached a majority");
+        Total plain = cluster.member("a").make(Total.class, "PlainTotal", "plain");
+        assertThatThrownBy(plain::sum)
+                .isInstanceOf(NoQuorumException.class)
+                .hasMessageContaining("Sum.sum() was not called: member a has not reached a majority");
+        assertThatThrownBy(plain::calls).isInstanceOf(NoQuorumException.class);
+        assertThat(plain).hasToString("plain");
         Stock lenient = cluster.start("b", "maxReadAge", "1h");
         assertThat(lenient.left("nut")).isEqualTo(1);
         lenient.put("nut", 1);

@@ -116,6 +116,13 @@ final class TestMember implements AutoCloseable {
         return found.get(0);
     }
 
+    /** How many calls have followed another one within an entry. */
+    long batched() {
+        return ((ClusterStore) Stores.of(environment).replicated("default", classes))
+                .state()
+                .batched();
+    }
+
     long meter(String name) {
         return cluster().getMeters().entrySet().stream()
                 .filter(each -> each.getKey().startsWith("ft.cluster." + name))

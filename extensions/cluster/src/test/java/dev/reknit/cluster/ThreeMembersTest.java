@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -102,6 +103,51 @@ class ThreeMembersTest {
                     .hasMessage("only 4 left");
             assertThat(each.changes()).isEqualTo(3);
         }
+    }
+
+    @Test
+    void callsAtTheSameTime_shareEntries_andEachHasItsOwnOutcome(TestInfo test) throws Exception {
+        List<Stock> all = inventory(test);
+        List<Integer> sums = new CopyOnWriteArrayList<>();
+        Waiting.until(() -> {
+            List<CompletableFuture<Void>> callers = new ArrayList<>();
+            for (int i = 0; i < 24; i++) {
+                Stock through = all.get(i % all.size());
+                int amount = i + 1;
+                callers.add(Waiting.beside(() -> {
+                    sums.add(through.put("bolt", 1));
+                    assertThatThrownBy(() -> through.take("none", amount)).hasMessage("only 0 left");
+                    assertThat(through.put("of " + amount, amount) % amount).isZero();
+                }));
+            }
+            callers.forEach(CompletableFuture::join);
+            return MEMBERS.get(0).batched() > 24;
+        });
+        assertThat(sums).doesNotHaveDuplicates().allMatch(each -> each <= sums.size());
+        assertThat(all).extracting(Stock::changes).containsOnly(2 * sums.size());
+    }
+
+    @Test
+    void classThatSaysNothingOfClusters_isOneObject() throws Exception {
+        Total here = MEMBERS.get(0).make(Total.class, "PlainTotal", "");
+        Total there = MEMBERS.get(2).make(Total.class, "PlainTotal", "");
+        for (int i = 1; i <= 20; i++) {
+            assertThat(here.add(2)).isEqualTo(2 * i);
+            assertThat(there.sum()).isEqualTo(2 * i);
+        }
+        assertThat(there.addAnyway(-2)).isEqualTo(42);
+        assertThat(here.calls()).isEqualTo(21);
+        assertThat(here.share(7, 0.5)).isEqualTo(3.5);
+        assertThatThrownBy(() -> here.share(0, 0.5)).isInstanceOf(ArithmeticException.class);
+        assertThat(here.add(1)).isEqualTo(43);
+    }
+
+    @Test
+    void classWithAMethodThatWouldAskNobody_isRefused() {
+        assertThatThrownBy(() -> MEMBERS.get(0).make(Object.class, "Named$Heir", ""))
+                .hasRootCauseMessage("dev.reknit.cluster.woven.Named$Heir is to be on several machines, and its method"
+                        + " name would not ask the others. See that dev.reknit.cluster.woven.Named is @Checkpointed, and"
+                        + " weave it with this version of Reknit");
     }
 
     @Test
