@@ -222,8 +222,7 @@ public final class BackupRepository implements AutoCloseable {
 
     Backup write(String source, boolean isStore, BackupOptions options, Work work) throws IOException {
         Instant begun = now();
-        BackupFileWriter.discard(folder, BackupFile.PACK);
-        BackupFileWriter.discard(folder, BackupFile.BACKUP);
+        takeOver();
         List<Backup.Manifest> all = manifests(new ArrayList<>());
         List<Backup.Manifest> same = all.stream()
                 .filter(each -> each.backup().source().equals(source))
@@ -259,6 +258,16 @@ public final class BackupRepository implements AutoCloseable {
             BackupNumbers.forgetBelow(folder, done.number());
             return done;
         }
+    }
+
+    /**
+     * Comes before a change. A process that was killed may have left half a file, or a whole one whose name is not safe yet: to rely on that, and to lose it
+     * when the power fails, would cost the backup that builds on it, or those that were deleted for it.
+     */
+    private void takeOver() throws IOException {
+        BackupFileWriter.discard(folder, BackupFile.PACK);
+        BackupFileWriter.discard(folder, BackupFile.BACKUP);
+        folder.sync();
     }
 
     /** With which of the earlier backups of a folder files are compared, the newest first: an interrupted one of the same kind, and the one before. */
@@ -546,9 +555,9 @@ public final class BackupRepository implements AutoCloseable {
         List<String> damage = new ArrayList<>(known);
         index = null;
         PieceCollector collector = new PieceCollector(PieceIndex.of(folder, keys), folder, keys, packBytes);
+        takeOver();
         SortedSet<Long> gone = new TreeSet<>(numbers);
         BackupNumbers.delete(folder, gone);
-        BackupFileWriter.discard(folder, BackupFile.PACK);
         List<Backup.Manifest> left = all.stream()
                 .filter(each -> !gone.contains(each.backup().number()))
                 .toList();
@@ -565,6 +574,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public List<String> repair() {
         return attempt("repair them", () -> {
+            takeOver();
             index = null;
             List<String> damage = new ArrayList<>();
             Set<Long> packs = new TreeSet<>(BackupFile.PACK.in(folder));

@@ -2,6 +2,7 @@ package dev.reknit.runtime.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.Folder;
@@ -123,6 +124,28 @@ class BackupDeletionTest {
         List<Long> packs = BackupFile.PACK.in(folder);
         assertThat(backups.delete(List.of(4L)).freed()).isGreaterThan(50_000);
         assertThat(BackupFile.PACK.in(folder)).containsExactly(packs.get(0));
+    }
+
+    @Test
+    void backupThatAKilledProcessHasLeft_isSafeBeforeOthersGoForIt() throws IOException {
+        String newest = BackupFile.BACKUP.name(3);
+        int ended = 0;
+        for (int at = 1; ended == 0; at++) {
+            for (int seed = 0; seed < 12; seed++) {
+                SimulatedDisk copy = new SimulatedDisk();
+                disk.files().forEach((name, bytes) -> copy.put(name.equals(newest) ? "unborn" : name, bytes));
+                try (Folder killed = copy.open()) {
+                    killed.rename("unborn", newest);
+                }
+                BackupRepository next = BackupRepository.open(copy.open(), null);
+                copy.crashAt(at);
+                ended += catchThrowable(() -> next.delete(List.of(1L, 2L))) == null ? 1 : 0;
+                copy.crash(seed);
+                assertThat(copy.files().keySet())
+                        .as("operation %s, seed %s", at, seed)
+                        .matches(names -> names.contains(newest) || names.contains(BackupFile.BACKUP.name(2)));
+            }
+        }
     }
 
     @Test
