@@ -106,6 +106,10 @@ final class BackupCommand implements Callable<Integer> {
         if (path != null && !Files.exists(path)) {
             throw new CannotException("There is no " + source + ".");
         }
+        String outdated = place.isStore() ? ClusterFiles.warning(path) : null;
+        if (outdated != null) {
+            problems.add(outdated); // A job of before the cluster must not go on as if all were well.
+        }
         Collection<StorePlace> objects = place.objects().values();
         try (BackupRepository backups = arguments.open(target)) {
             for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {

@@ -73,6 +73,15 @@ class CommandsTest {
     }
 
     @Test
+    void backupOfAStoreThatHasBecomeACluster_fails(@TempDir Path backups) throws Exception {
+        addMember(folder);
+        Shelf.Said said = Shelf.run("backup", folder, "--to", backups);
+        assertThat(said.code()).isEqualTo(Reknit.FOUND);
+        assertThat(said.out()).contains("is of the time before its cluster");
+        assertThat(Shelf.run("restore", backups, "--verify").code()).isZero();
+    }
+
+    @Test
     void memberThatWasNeverAlone_hasNoStore(@TempDir Path other) throws Exception {
         Path member = addMember(other);
         for (Shelf.Said each :
