@@ -51,7 +51,7 @@ final class FileChanges {
                     subject,
                     "changes files by " + String.join(", ", changes)
                             + ", which cannot take part: they would stay as they are if the call fails; change them when it has returned, or"
-                            + " by an Outbox, or have @BackedUp put them back");
+                            + " by an Outbox, or add @BackedUp for their folder to this method");
         }
     }
 

@@ -128,7 +128,9 @@ public final class TrackingRewriter extends ClassVisitor {
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         boolean isConstructor = name.equals("<init>");
-        MethodVisitor next = recorded(new Limits(super.visitMethod(access, name, descriptor, signature, exceptions)));
+        MethodVisitor written = new Limits(super.visitMethod(access, name, descriptor, signature, exceptions));
+        MethodVisitor next =
+                recorded(name.equals("<clinit>") ? new InitializerApart(written, type.version()) : written);
         Scan.Found found = scan.find(name, descriptor);
         MethodVisitor code = looks(
                 plain.around(creations(next, isConstructor), next, name, descriptor),

@@ -370,6 +370,11 @@ final class DurableObject implements JournalOwner {
     }
 
     @Override
+    public void handedOut(Object result) {
+        unsaved.handedOut(result);
+    }
+
+    @Override
     public WrittenHash writtenHash() {
         return unsaved.table().writtenHash();
     }

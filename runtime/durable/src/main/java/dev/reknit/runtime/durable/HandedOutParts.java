@@ -5,19 +5,21 @@ import java.lang.ref.WeakReference;
 import java.lang.reflect.Array;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parts of the state that code outside of calls may have in its hands and that cannot tell when they are changed: arrays, dates and the like. The next
+ * Parts of the state that code outside of calls may have in its hands and that cannot tell when they are changed: arrays, dates, collections that a stream has made, and the like. The next
  * journaled call compares all that were taken out since the one before; later calls only so many, those that were taken out last. Others are found
  * when a checkpoint is written.
  */
@@ -80,7 +82,18 @@ final class HandedOutParts {
 
     /** Whether it takes too long to compare it before each call. */
     static boolean isLarge(Object part) {
-        return part.getClass().isArray() && Array.getLength(part) > MOST_ELEMENTS;
+        return elements(part) > MOST_ELEMENTS;
+    }
+
+    /** Collections of others may do anything to tell their size, and a view may throw. */
+    private static int elements(Object part) {
+        if (part.getClass().isArray()) {
+            return Array.getLength(part);
+        }
+        if (part.getClass().getClassLoader() != null || part.getClass().isMemberClass()) {
+            return 0;
+        }
+        return part instanceof Collection<?> all ? all.size() : part instanceof Map<?, ?> all ? all.size() : 0;
     }
 
     /** Warns that one is not compared; once for a class of durable objects. For whoever has the object's lock. */

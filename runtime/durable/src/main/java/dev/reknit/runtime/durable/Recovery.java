@@ -249,7 +249,8 @@ final class Recovery implements ReplayListener {
                     durable + " in store " + store + " is not recovered, since " + method + ", at position " + position
                             + " of the log, did something else than at first, or something that is not in the log changed the"
                             + " object behind it. Nothing in the store was changed. See that what the method reads besides its"
-                            + " arguments and the object's state is as it was, and start again; or take what it does now, with"
+                            + " arguments and the object's state is as it was, and start again. If the classes were changed, start"
+                            + " the former version once and end it in good order. Or take what it does now, with"
                             + " @Checkpointed(onDivergence = OnDivergence.TELL)",
                     null);
         }

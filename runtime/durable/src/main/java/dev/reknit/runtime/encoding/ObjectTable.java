@@ -254,7 +254,8 @@ public final class ObjectTable extends Numbers {
      * @return whether the object bears a mark by which it is known again
      */
     public boolean watch(Object object) {
-        return object instanceof Marked marked && (marks.keeps(marked) || marks.keep(marked, 0));
+        return object instanceof Marked marked
+                && ((marked.reknit$mark() < 0 && marks.keeps(marked)) || marks.keep(marked, marks.number(marked)));
     }
 
     /** Notes the number that an object has in what was read. */

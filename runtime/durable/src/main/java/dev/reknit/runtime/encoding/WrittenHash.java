@@ -4,7 +4,9 @@ import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.WrittenValues;
 import java.lang.reflect.Field;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Date;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A hash of the values that a call writes, which is the same when the call does the same in another process. For whoever has the lock of the state.
  *
  * <p>It has the fields of the objects that were changed, the elements that arrays of the state got, and what collections were given. It follows
- * what is new there through woven objects, records and unmodifiable collections, {@value #DEPTH} steps far. It is a sum, so that neither the order of a hash
+ * what is new there through woven objects, records and unmodifiable collections, three woven objects far. It is a sum, so that neither the order of a hash
  * table counts, nor the names of fields, nor a field that was added and is 0.
  *
  * <p>A false alarm would keep a program from starting, so the hash says when it cannot tell. It is {@linkplain #UNKNOWN unknown} if the call has met
@@ -34,7 +36,11 @@ public final class WrittenHash implements WrittenValues {
     private static final int OF_ARRAY = 251;
 
     private static final int MOST = 10_000;
-    private static final int DEPTH = 3;
+
+    /** What a step into a woven object takes of the depth; one into something immutable takes 1. */
+    private static final int STEP = 3;
+
+    private static final int DEPTH = 3 * STEP;
 
     /** With more elements, an unmodifiable collection is taken to be an old one. */
     private static final int MOST_ELEMENTS = 32;
@@ -110,15 +116,31 @@ public final class WrittenHash implements WrittenValues {
             return 0;
         }
         long plain = Digest.of(value);
-        if (plain != SOMETHING || depth == 0) {
+        if (plain != SOMETHING || depth <= 0) {
             return plain;
         }
-        if (value instanceof Saveable
-                ? !(SaveableSerializer.listener(value) instanceof StateOwner) && isOwn(value)
-                : value instanceof Record) {
+        if (value instanceof Record) {
             return SOMETHING + of(value, fieldsOf(value).all, depth - 1, NONE, 0, 0);
         }
-        return SOMETHING + ofContents(value, depth - 1);
+        if (value instanceof Saveable) {
+            boolean isPart = !(SaveableSerializer.listener(value) instanceof StateOwner) && isOwn(value);
+            return SOMETHING + (isPart ? of(value, fieldsOf(value).all, depth - STEP, NONE, 0, 0) : 0);
+        }
+        return SOMETHING + (depth == DEPTH ? ofWritten(value) : 0) + ofContents(value, depth - 1);
+    }
+
+    /** These count only where the call itself has put them: others may have been changed without a word. */
+    private static long ofWritten(Object value) {
+        if (value instanceof byte[] bytes && bytes.length <= MOST) {
+            return Arrays.hashCode(bytes);
+        } else if (value instanceof int[] numbers && numbers.length <= MOST) {
+            return Arrays.hashCode(numbers);
+        } else if (value instanceof long[] numbers && numbers.length <= MOST) {
+            return Arrays.hashCode(numbers);
+        } else if (value instanceof double[] numbers && numbers.length <= MOST) {
+            return Arrays.hashCode(numbers);
+        }
+        return value.getClass() == Date.class ? value.hashCode() : 0;
     }
 
     /** Reading other collections may run code of the program, or have the call copy their elements. */
@@ -157,11 +179,13 @@ public final class WrittenHash implements WrittenValues {
         return hash;
     }
 
-    /** Only a woven object is the same object again after a recovery; a record may be an equal one. */
+    /** What can be changed is the same object again after a recovery; a record may be an equal one. */
     private static boolean isAmong(@Nullable Object value, @Nullable Object[] before, int from, int to) {
         for (int i = from; i < to; i++) {
             if (before[i] == value) {
-                return value instanceof Saveable;
+                return value instanceof Saveable
+                        || value instanceof Date
+                        || (value != null && value.getClass().isArray());
             }
         }
         return false;

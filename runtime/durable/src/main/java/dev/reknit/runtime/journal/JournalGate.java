@@ -3,6 +3,7 @@ package dev.reknit.runtime.journal;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.Several;
@@ -316,7 +317,7 @@ public final class JournalGate {
         public void succeeded(@Nullable Object result) {
             leave();
             if (mark >= 0) {
-                write(Digest.of(result));
+                write(result);
             }
             scope.succeeded(result);
             if (position != 0 && waits) {
@@ -339,9 +340,13 @@ public final class JournalGate {
             }
         }
 
-        private void write(long outcome) {
+        private void write(@Nullable Object result) {
             Journal journal = Objects.requireNonNull(this.journal);
             try {
+                long outcome = Digest.of(result);
+                if (moment != null && CopyRules.isCopied(result)) {
+                    Objects.requireNonNull(owner).handedOut(Objects.requireNonNull(result));
+                }
                 UndoLog log = Objects.requireNonNull(this.log);
                 Done done = journal.isOfFirstVersion()
                         ? Done.ofFirstVersion(log, mark, hashBefore, outcome)

@@ -28,6 +28,9 @@ public interface JournalOwner extends StateOwner {
      */
     long numberOf(Object argument, UndoLog log);
 
+    /** A journaled call returns something that cannot tell when it is changed, and may be a part of the state. */
+    default void handedOut(Object result) {}
+
     /** What takes the values that a call writes; null if they are not compared when it is run again. */
     default @Nullable WrittenHash writtenHash() {
         return null;

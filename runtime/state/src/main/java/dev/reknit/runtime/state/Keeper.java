@@ -216,7 +216,7 @@ public abstract class Keeper {
 
     /** The same for what collections hand out, of whatever kind. */
     public static void handingOut(Marked holder, @Nullable Object part) {
-        if ((holder.reknit$mark() & ASKED) != 0 && CopyRules.isCopied(part)) {
+        if ((holder.reknit$mark() & ASKED) != 0 && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
             met(holder, part);
         }
     }

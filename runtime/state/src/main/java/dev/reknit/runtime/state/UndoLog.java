@@ -74,6 +74,12 @@ public final class UndoLog extends EntryStack {
     /** The mark of objects that this call creates. */
     private long repeatedNewborn;
 
+    /** The log that the thread had when the initializer of a class began, which has this one; null for others. */
+    private @Nullable UndoLog suspended;
+
+    /** How many more initializers run within that one. */
+    private int initializers;
+
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> afterwards = new ArrayList<>(0);
     private final Rollback rollback = new Rollback();
@@ -129,6 +135,28 @@ public final class UndoLog extends EntryStack {
         try {
             task.run();
         } finally {
+            LOGS.set(before);
+            before.slot.enter();
+        }
+    }
+
+    /** The initializer of a woven class begins: up to {@link #endInitializer}, this thread is in none of the scopes that it has open. */
+    public static void beginInitializer() {
+        UndoLog log = LOGS.get();
+        if (log.depth() > 0) {
+            UndoLog apart = new UndoLog(ScopeSlot.ofThread());
+            apart.suspended = log;
+            LOGS.set(apart);
+        } else if (log.suspended != null) {
+            log.initializers++;
+        }
+    }
+
+    /** It has ended, in whichever way. */
+    public static void endInitializer() {
+        UndoLog log = LOGS.get();
+        UndoLog before = log.suspended;
+        if (before != null && log.initializers-- == 0) {
             LOGS.set(before);
             before.slot.enter();
         }

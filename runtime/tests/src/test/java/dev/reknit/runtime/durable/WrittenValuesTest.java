@@ -8,10 +8,12 @@ import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.time.DayOfWeek;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Date;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,6 +59,9 @@ class WrittenValuesTest {
         LIST_OF,
         MAP_OF,
         NEW_LIST,
+        NESTED_RECORDS,
+        BYTES,
+        DATE,
         ELEMENT,
         FILLED_ARRAY,
         ARRAY_OF_OBJECTS
@@ -133,6 +138,9 @@ class WrittenValuesTest {
                 case LIST_OF -> any = List.of(1, now);
                 case MAP_OF -> any = Map.of("price", now);
                 case NEW_LIST -> any = new ArrayList<>(List.of(new Line(now, null)));
+                case NESTED_RECORDS -> any = List.of(Optional.of(List.of(new Line(0, new Cents(now)))));
+                case BYTES -> any = new byte[] {(byte) now};
+                case DATE -> any = Date.from(Instant.ofEpochSecond(now));
                 case ELEMENT -> prices[3] = now;
                 case FILLED_ARRAY -> Arrays.fill(prices, now);
                 case ARRAY_OF_OBJECTS -> lines[1] = new Line(now, null);

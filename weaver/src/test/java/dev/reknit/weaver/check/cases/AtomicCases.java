@@ -67,7 +67,7 @@ final class AtomicCases {
         @Atomic
         @Expect(
                 "error: @Atomic: changes files by Files.writeString(…), which cannot take part: they would stay as they are if"
-                        + " the call fails; change them when it has returned, or by an Outbox, or have @BackedUp put them back")
+                        + " the call fails; change them when it has returned, or by an Outbox, or add @BackedUp for their folder to this method")
         void withAFile(Path file) throws IOException {
             write(file);
         }
@@ -76,7 +76,7 @@ final class AtomicCases {
         @Expect(
                 "error: @Atomic: changes files by File.delete(…), RandomAccessFile.writeInt(…), new PrintWriter(…), which cannot"
                         + " take part: they would stay as they are if the call fails; change them when it has returned, or by an"
-                        + " Outbox, or have @BackedUp put them back")
+                        + " Outbox, or add @BackedUp for their folder to this method")
         void withOlderFiles(File file) throws IOException {
             new PrintWriter(file, UTF_8).close();
             try (RandomAccessFile open = new RandomAccessFile(file, "rw")) {

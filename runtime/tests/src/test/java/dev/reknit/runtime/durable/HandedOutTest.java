@@ -1,0 +1,165 @@
+package dev.reknit.runtime.durable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.time.DayOfWeek;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Vector;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a journaled call has given out is changed outside of calls. The next journaled call makes that safe. */
+class HandedOutTest {
+    private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    /** Its collections are made by the platform, so they bear no marks. */
+    static final class Order {
+        private final Set<DayOfWeek> days = EnumSet.noneOf(DayOfWeek.class);
+        private final List<String> lines = Stream.of("tea").collect(Collectors.toList());
+        private final Map<String, Integer> prices = Stream.of("tea").collect(Collectors.toMap(each -> each, each -> 3));
+        private final Collection<String> notes = new Vector<>();
+        private String state = "new";
+
+        void change(int which) {
+            switch (which) {
+                case 0 -> days.add(DayOfWeek.MONDAY);
+                case 1 -> lines.add("rice");
+                case 2 -> prices.put("tea", 4);
+                default -> notes.add("soon");
+            }
+        }
+
+        void state(String now) {
+            state = now;
+        }
+
+        @Override
+        public String toString() {
+            return days + " " + lines + " " + prices + " " + notes + " " + state;
+        }
+    }
+
+    @Checkpointed(name = "shop")
+    static final class Shop {
+        private final Deque<Order> orders = new ArrayDeque<>();
+        private final List<String[]> rows = new ArrayList<>();
+
+        @Journaled
+        Order create() {
+            orders.add(new Order());
+            return orders.getLast();
+        }
+
+        @Journaled
+        Order draft() {
+            return new Order();
+        }
+
+        @Journaled
+        void place(Order order) {
+            orders.add(order);
+        }
+
+        @Journaled
+        Order take() {
+            return orders.remove();
+        }
+
+        @Journaled
+        String[] split(String row) {
+            rows.add(row.split(",", -1));
+            return rows.get(0);
+        }
+
+        @Journaled
+        void sync() {}
+
+        @Override
+        public String toString() {
+            return orders + " " + Arrays.deepToString(rows.toArray());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void collectionOfThePlatform_thatNoCheckpointHas(int which) {
+        assertIsSafe(Shop::create, order -> order.change(which));
+    }
+
+    /** There are too many to compare all before each call. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void collectionOfThePlatform_amongManyOfACheckpoint(int which) {
+        assertIsSafe(
+                shop -> {
+                    IntStream.range(0, 30).forEach(any -> shop.create());
+                    Order last = shop.create();
+                    Checkpoints.checkpoint(shop);
+                    shop.sync();
+                    return last;
+                },
+                order -> order.change(which));
+    }
+
+    @Test
+    void arrayThatIsReturned() {
+        assertIsSafe(shop -> shop.split("a,b"), row -> row[0] = "z");
+    }
+
+    @Test
+    void draftThatWasChangedBeforeItWasPlaced() {
+        assertIsSafe(shop -> changedAndPlaced(shop, shop.draft()), order -> order.state("paid"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void partThatWasTakenOutChangedAndPutBack(boolean saved) {
+        assertIsSafe(
+                shop -> {
+                    shop.create();
+                    if (saved) {
+                        Checkpoints.checkpoint(shop);
+                    }
+                    return changedAndPlaced(shop, shop.take());
+                },
+                order -> order.state("paid"));
+    }
+
+    private static Order changedAndPlaced(Shop shop, Order order) {
+        order.state("filled");
+        shop.place(order);
+        return order;
+    }
+
+    private <T> void assertIsSafe(Function<Shop, T> giveOut, Consumer<T> change) {
+        World before = new World(disk);
+        Shop shop = new Shop();
+        T part = giveOut.apply(shop);
+        change.accept(part);
+        shop.sync();
+        String acknowledged = shop.toString();
+        before.crash(disk, NOTHING_UNSAFE_KEPT);
+        try (World ignored = new World(disk)) {
+            assertThat(new Shop()).hasToString(acknowledged);
+        }
+    }
+}
