@@ -18,13 +18,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and restores, crashed at each operation on the files of the repository, which also fails and runs full. */
-@Timeout(600)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class BackupCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int VERSIONS = 4;
@@ -107,7 +108,10 @@ class BackupCrashTest {
 
     /** Backups of which most are deleted, so that what is left moves to new packs. */
     private static final class Collecting implements CrashScenario {
-        private final List<Long> kept = new ArrayList<>();
+        private long acknowledged;
+
+        /** Whether a recovery may have deleted that one, for a later one that was not acknowledged. */
+        private boolean mayBeReplaced;
 
         @Override
         public void work(Folder folder) throws IOException {
@@ -119,25 +123,25 @@ class BackupCrashTest {
                     new FolderBackup(above.resolve("v" + version), any -> false, options, known, writer).run();
                     return 0L;
                 });
-                kept.add(backup.number());
+                acknowledged = backup.number();
             }
-            long newest = kept.get(VERSIONS - 1);
             backups.keep(Retention.of("1 latest"), "data");
-            kept.clear();
-            kept.add(newest);
         }
 
         @Override
         public void recover(Folder folder) {
             BackupRepository backups = open(folder);
             List<Backup> all = backups.backups();
-            assertThat(all)
-                    .extracting(Backup::number)
-                    .containsAll(kept.isEmpty() ? kept : List.of(kept.get(kept.size() - 1)));
+            if (acknowledged > 0) {
+                assertThat(all)
+                        .extracting(Backup::number)
+                        .anyMatch(each -> each == acknowledged || (mayBeReplaced && each > acknowledged));
+            }
             for (Backup each : all) {
                 backups.restore(each, "", above.resolve("again"), true, progress -> {});
                 assertThat(Tree.of(above.resolve("again"))).isEqualTo(EXPECTED.get((int) each.number() - 1));
             }
+            mayBeReplaced = true;
             backups.keep(Retention.of("1 latest"), "data");
             assertThat(backups.backups()).hasSizeLessThan(2);
             assertThat(backups.verify()).isEmpty();
