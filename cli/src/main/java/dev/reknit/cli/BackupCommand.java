@@ -108,7 +108,7 @@ final class BackupCommand implements Callable<Integer> {
         }
         String outdated = place.isStore() ? ClusterFiles.warning(path) : null;
         if (outdated != null) {
-            problems.add(outdated); // A job of before the cluster must not go on as if all were well.
+            throw new CannotException(outdated); // A job of before the cluster must not go on as if all were well.
         }
         Collection<StorePlace> objects = place.objects().values();
         try (BackupRepository backups = arguments.open(target)) {

@@ -73,12 +73,12 @@ class CommandsTest {
     }
 
     @Test
-    void backupOfAStoreThatHasBecomeACluster_fails(@TempDir Path backups) throws Exception {
+    void backupOfAStoreThatHasBecomeACluster_isRefused(@TempDir Path backups) throws Exception {
         addMember(folder);
         Shelf.Said said = Shelf.run("backup", folder, "--to", backups);
-        assertThat(said.code()).isEqualTo(Reknit.FOUND);
-        assertThat(said.out()).contains("is of the time before its cluster");
-        assertThat(Shelf.run("restore", backups, "--verify").code()).isZero();
+        assertThat(said.code()).isEqualTo(Reknit.CANNOT);
+        assertThat(said.err()).contains("is of the time before its cluster", "reknit cluster PID backup");
+        assertThat(backups).isEmptyDirectory();
     }
 
     @Test
