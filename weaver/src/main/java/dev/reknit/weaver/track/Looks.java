@@ -92,7 +92,7 @@ final class Looks extends Operands {
 
     private void handOut(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.holding(owner, name, descriptor);
-        if (declaring == null || !declaring.marked() || !isWhole(operand(0))) {
+        if (declaring == null || !declaring.met() || !isWhole(operand(0))) {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             return;
         }

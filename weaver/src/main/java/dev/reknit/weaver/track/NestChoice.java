@@ -89,7 +89,7 @@ final class NestChoice {
                 .filter(fields::isUncertain)
                 .map(FieldModel::name)
                 .collect(Collectors.toSet());
-        return new TrackedClass(type.name(), superclass, level, logged, fields.copied(type), uncertain, true);
+        return new TrackedClass(type.name(), superclass, level, logged, fields.copied(type), uncertain);
     }
 
     /** Whether the runtime shares its objects, which never change. What is extended has to be tracked for its heirs. */

@@ -220,7 +220,9 @@ final class OutsideFieldAccess {
         Set<String> closed = Set.of(names.split(","));
         FieldChoice choice = new FieldChoice(index, false, (owner, field) -> closed.contains(field.name()));
         boolean marked = type.method(Names.WROTE, "(L" + type.name() + ";Z)V").isPresent();
-        return NestChoice.make(choice, type, null, 1).marked(marked);
+        boolean met = type.method(Names.MET, "(L" + type.name() + ";Ljava/lang/Object;)V")
+                .isPresent();
+        return NestChoice.make(choice, type, null, 1).asWoven(marked, met);
     }
 
     /** Tries whether a class can be woven with a nest and all barriers that it could get. */

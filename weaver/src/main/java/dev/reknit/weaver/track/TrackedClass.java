@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param copied the other fields of the state
  * @param uncertain the names of those logged fields that may refer to objects which do not log their changes
  * @param marked whether its objects bear marks; those of classes that were woven before there were marks do not
+ * @param met whether it has the method that tells of parts which are taken out; earlier versions gave none to a class with only collections
  */
 public record TrackedClass(
         String name,
@@ -26,7 +27,19 @@ public record TrackedClass(
         List<FieldModel> logged,
         List<FieldModel> copied,
         Set<String> uncertain,
-        boolean marked) {
+        boolean marked,
+        boolean met) {
+
+    /** One that this version weaves. */
+    TrackedClass(
+            String name,
+            @Nullable String trackedSuperclass,
+            int level,
+            List<FieldModel> logged,
+            List<FieldModel> copied,
+            Set<String> uncertain) {
+        this(name, trackedSuperclass, level, logged, copied, uncertain, true, true);
+    }
 
     /**
      * Those logged fields that classes outside the nest can name, and of which it matters if these do not log what they do: final
@@ -77,9 +90,10 @@ public record TrackedClass(
         return null;
     }
 
-    /** The same, with other knowledge of marks. */
-    TrackedClass marked(boolean known) {
-        return new TrackedClass(name, trackedSuperclass, level, logged, copied, uncertain, known);
+    /** The same, as it was woven before. */
+    TrackedClass asWoven(boolean hasMarks, boolean hasMet) {
+        return new TrackedClass(
+                name, trackedSuperclass, level, logged, copied, uncertain, hasMarks, hasMarks && hasMet);
     }
 
     /** Whether there is a field to save. */

@@ -165,7 +165,7 @@ final class TestNests {
                 nearest = each;
             }
         }
-        return new TrackedClass(type.name(), nearest, level, logged, copied, uncertain, true);
+        return new TrackedClass(type.name(), nearest, level, logged, copied, uncertain);
     }
 
     private static Set<String> heirs(Collection<TrackedClass> types) {
