@@ -454,6 +454,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     /** Whether there is something among it that no checkpoint knows, so that nobody can tell whether it was changed. */
     private boolean lookAtHandedOut() {
+        settle();
         boolean[] anyNew = {false};
         handedOut.forEach(table, each -> {
             if (!table.isKnown(each)) {
@@ -462,6 +463,8 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
                 handedOut.tellOfLarge(each, durable);
             } else if (table.isChanged(each, false)) {
                 foundOutside(each);
+            } else if (underWay.has(each)) {
+                outsideUnderWay = true; // It is as the file has it, which may be with a change that nobody has noticed.
             }
         });
         outside |= anyNew[0];

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.time.DayOfWeek;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.Vector;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -118,6 +123,45 @@ class HandedOutTest {
                     return last;
                 },
                 order -> order.change(which));
+    }
+
+    /** The checkpoint has the change without knowing of it, and the process ends before it is written. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void changeThatOnlyAnUnfinishedCheckpointHas(boolean ofNewPart) {
+        AtomicBoolean holding = new AtomicBoolean();
+        CompletableFuture<Boolean> held = new CompletableFuture<>();
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        Folder folder = disk.open();
+        World before = new World((Folder) Proxy.newProxyInstance(
+                Folder.class.getClassLoader(), new Class<?>[] {Folder.class}, (self, method, arguments) -> {
+                    if (holding.get() && method.getName().equals("create") && arguments[0].equals("snapshot.tmp")) {
+                        held.complete(true);
+                        over.join();
+                    }
+                    try {
+                        return method.invoke(folder, arguments);
+                    } catch (InvocationTargetException failed) {
+                        throw failed.getCause();
+                    }
+                }));
+        Shop shop = new Shop();
+        IntStream.range(0, 30).forEach(any -> shop.create());
+        Order order = shop.create();
+        Checkpoints.checkpoint(shop);
+        order.change(1);
+        shop.sync();
+        (ofNewPart ? shop.create() : order).change(1);
+        holding.set(true);
+        var unused = Checkpoints.request(shop);
+        held.join();
+        shop.sync();
+        String acknowledged = shop.toString();
+        before.crash(disk, NOTHING_UNSAFE_KEPT);
+        over.complete(true);
+        try (World ignored = new World(disk)) {
+            assertThat(new Shop()).hasToString(acknowledged);
+        }
     }
 
     @Test
