@@ -214,9 +214,6 @@ final class JournaledCases {
 
     @Checkpointed
     static class Rota {
-        private static final String SALTED =
-                ": a Set.of or Map.of has another order in each process, so also when the call is run again; use a List.of,"
-                        + " LinkedHashSet or TreeMap";
         private static final Set<String> DAYS = Set.of("Monday", "Tuesday");
 
         private final Map<String, Integer> hours = Map.of("early", 6, "late", 14);
@@ -225,7 +222,8 @@ final class JournaledCases {
         private final List<String> turns = new ArrayList<>();
 
         @Journaled
-        @Expect("warning: @Journaled: goes through DAYS" + SALTED)
+        @Expect("warning: @Journaled: goes through DAYS: a Set.of or Map.of has another order in each process, so also"
+                + " when the call is run again; use a List.of, LinkedHashSet or TreeMap")
         void byLoop() {
             for (String each : DAYS) {
                 turns.add(each);
@@ -233,19 +231,23 @@ final class JournaledCases {
         }
 
         @Journaled
-        @Expect("warning: @Journaled: goes through hours" + SALTED)
+        @Expect("warning: @Journaled: goes through hours: a Set.of or Map.of has another order in each process, so also"
+                + " when the call is run again; use a List.of, LinkedHashSet or TreeMap")
         void byLambda() {
             hours.forEach((name, from) -> turns.add(name));
         }
 
         @Journaled
-        @Expect("warning: @Journaled: goes through hours" + SALTED)
+        @Expect("warning: @Journaled: goes through hours: a Set.of or Map.of has another order in each process, so also"
+                + " when the call is run again; use a List.of, LinkedHashSet or TreeMap")
         void byCopyOfAView() {
             turns.addAll(hours.keySet());
         }
 
         @Journaled
-        @Expect("warning: @Journaled: goes through Set.of(…)" + SALTED)
+        @Expect(
+                "warning: @Journaled: goes through Set.of(…): a Set.of or Map.of has another order in each process, so also"
+                        + " when the call is run again; use a List.of, LinkedHashSet or TreeMap")
         void madeInPlace(String one, String other) {
             turns.add(Set.of(one, other).iterator().next());
         }
