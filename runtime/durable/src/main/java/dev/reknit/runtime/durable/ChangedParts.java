@@ -147,7 +147,7 @@ final class ChangedParts implements ChangedObjects {
         sort();
         if (size + others.size() > MOST) {
             objects = null;
-        } else {
+        } else if (objects != null) {
             size += others.size();
             unsorted = others;
         }
