@@ -10,6 +10,8 @@ final class CurrentCall {
     private static boolean used;
 
     private @Nullable Journal journal;
+
+    /** Null if it is the one that the journal has for all its calls: to store a reference costs a fence with G1. */
     private @Nullable RecordedInputs moment;
 
     /** The call that has returned and has to be safe before the method that made it returns; null if there is none. */
@@ -30,7 +32,11 @@ final class CurrentCall {
 
     /** What this thread knows of time and chance; null outside of journaled calls. */
     static @Nullable RecordedInputs moment() {
-        return used ? THREADS.get().moment : null;
+        return used ? THREADS.get().inputs() : null;
+    }
+
+    private @Nullable RecordedInputs inputs() {
+        return moment == null && journal != null ? journal.inputs() : moment;
     }
 
     /** Whose call it is; null for none. */
@@ -52,7 +58,7 @@ final class CurrentCall {
     void enter(Journal journal, RecordedInputs moment) {
         used = true;
         this.journal = journal;
-        this.moment = moment;
+        this.moment = moment == journal.inputs() ? null : moment;
     }
 
     void leave() {

@@ -301,6 +301,11 @@ public final class Journal {
         }
     }
 
+    /** Of the call that goes on, unless it is made again or by replicas. */
+    RecordedInputs inputs() {
+        return inputs;
+    }
+
     JournalGate.@Nullable JournaledCall outermost() {
         return outermost;
     }

@@ -24,6 +24,9 @@ abstract class EntryStack {
     private static final int FIRST = 64;
     private static final int KEPT = 1 << 14;
 
+    /** Up to so many references, entries are cleared one by one. */
+    private static final int FEW = 32;
+
     /** In the place of an entry that was dropped. */
     static final Undo NOTHING = new Undo() {
         @Override
@@ -88,7 +91,10 @@ abstract class EntryStack {
 
     /** Ends the entry. */
     public final void end(Undo how) {
-        references[referenceCount++] = how;
+        if (references[referenceCount] != how) {
+            references[referenceCount] = how;
+        }
+        referenceCount++;
         numbers[numberCount++] = (long) referencesDone << 32 | numbersDone;
         numbersDone = numberCount;
         referencesDone = referenceCount;
@@ -144,7 +150,9 @@ abstract class EntryStack {
 
     /** Takes away all. */
     final void clear() {
-        Arrays.fill(references, 0, Math.max(referenceCount, referencesDone), null);
+        int kept = referencesDone <= FEW ? referencesDone : 0;
+        clearAllButKinds(kept);
+        Arrays.fill(references, kept, Math.max(referenceCount, referencesDone), null);
         referenceCount = 0;
         referencesDone = 0;
         numberCount = 0;
@@ -154,6 +162,22 @@ abstract class EntryStack {
         }
         if (numbers.length > KEPT) {
             numbers = new long[0];
+        }
+    }
+
+    /**
+     * The next call mostly has entries of the same kinds in the same places, and need not store them again: with G1, to store a reference in an old
+     * array costs a fence.
+     */
+    private void clearAllButKinds(int toReferences) {
+        int endOfNumbers = numbersDone;
+        for (int end = toReferences; end > 0; ) {
+            long start = numbers[endOfNumbers - 1];
+            for (int i = references(start); i < end - 1; i++) {
+                references[i] = null;
+            }
+            end = references(start);
+            endOfNumbers = numbers(start);
         }
     }
 
@@ -168,9 +192,9 @@ abstract class EntryStack {
         return numbersDone;
     }
 
-    /** Whether it has no entry and refers to nothing. */
+    /** Whether it has no entry and refers to nothing of the program. */
     final boolean isEmpty() {
-        return referencesDone == 0 && Arrays.stream(references).allMatch(Objects::isNull);
+        return referencesDone == 0 && Arrays.stream(references).allMatch(each -> each == null || each instanceof Undo);
     }
 
     /** How many references it has room for. */
