@@ -166,37 +166,41 @@ final class CheckpointTask {
             // Another replica may have become the primary.
             self = Objects.requireNonNull(durable.object());
             unsaved = durable.unsaved();
-            store.store().hasten(durable.journal().last()); // It is written while the state is encoded.
-            if (!unsaved.look() && !needed && durable.measures().changes() == 0) {
-                return false;
-            }
-            Journal journal = durable.journal();
-            changes = durable.measures().takeChanges();
-            ChangedParts taken = unsaved.take();
-            changed = taken;
-            settled = durable.isSettled();
-            durable.triggers().taken();
-            base = mayBuildOn(durable.base(), taken);
-            UnsavedState.Taken encoded = encode(taken);
-            long root = encoded.root();
-            position = store.store().isArchived() && store.store().failure() == null
-                    ? unsaved.appendCopy(encoded)
-                    : Math.max(journal.last(), store.store().durable());
-            header = new CheckpointHeader(
-                    durable.identity(),
-                    journal.number(),
-                    journal.hash(),
-                    root,
-                    base == null ? 0 : base.snapshot().number(),
-                    reason == CheckpointReason.SHUTDOWN,
-                    store.failureHistory().failures(),
-                    store.failureHistory().millis());
-            journal.cut();
-            return true;
+            return unsaved.unmarked().read(this::takeChanges);
         } finally {
             pauseNanos = clock.nanoTime() - start;
             durable.lock().unlock();
         }
+    }
+
+    private boolean takeChanges() {
+        store.store().hasten(durable.journal().last()); // It is written while the state is encoded.
+        if (!unsaved.look() && !needed && durable.measures().changes() == 0) {
+            return false;
+        }
+        Journal journal = durable.journal();
+        changes = durable.measures().takeChanges();
+        ChangedParts taken = unsaved.take();
+        changed = taken;
+        settled = durable.isSettled();
+        durable.triggers().taken();
+        base = mayBuildOn(durable.base(), taken);
+        UnsavedState.Taken encoded = encode(taken);
+        long root = encoded.root();
+        position = store.store().isArchived() && store.store().failure() == null
+                ? unsaved.appendCopy(encoded)
+                : Math.max(journal.last(), store.store().durable());
+        header = new CheckpointHeader(
+                durable.identity(),
+                journal.number(),
+                journal.hash(),
+                root,
+                base == null ? 0 : base.snapshot().number(),
+                reason == CheckpointReason.SHUTDOWN,
+                store.failureHistory().failures(),
+                store.failureHistory().millis());
+        journal.cut();
+        return true;
     }
 
     /** Takes the lock, if it can. At the end of the program it waits not for ever: a call may be under way that waits for the end itself, as one that has called {@code System.exit} does. */

@@ -179,7 +179,10 @@ final class DurableObject implements JournalOwner {
                     Settling.recovered(self);
                 }
             });
-            unsaved.recovered(self);
+            boolean unused = unsaved.unmarked().read(() -> {
+                unsaved.recovered(self);
+                return true;
+            });
             boolean acts = !store.store().isStandby();
             if (acts) {
                 store.noteFormerNames(this, past);
@@ -361,7 +364,7 @@ final class DurableObject implements JournalOwner {
             return false;
         }
         try {
-            return look.getAsBoolean();
+            return unsaved.unmarked().read(look);
         } finally {
             lock.unlock();
         }

@@ -5,6 +5,7 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -65,6 +66,10 @@ final class GivenParts {
                 changed.accept(part);
             }
         }
+    }
+
+    void forEach(Consumer<Object> to) {
+        parts.stream().map(Part::get).filter(Objects::nonNull).forEach(to);
     }
 
     /** Keeps only those that each call can compare. */

@@ -72,7 +72,9 @@ final class HandedOutParts {
     }
 
     private synchronized void addOther(Part part) {
-        if (parts.add(part) && parts.size() > purgeAt) {
+        boolean unused = parts.remove(part); // It is the last now.
+        parts.add(part);
+        if (parts.size() > purgeAt) {
             parts.removeIf(each -> each.refersTo(null));
             purgeAt = Math.max(MOST, 2 * parts.size());
         }

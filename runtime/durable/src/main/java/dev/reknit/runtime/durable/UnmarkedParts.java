@@ -5,7 +5,11 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * GivenParts given}. For whoever has the object's lock, but for what says otherwise.
  */
 final class UnmarkedParts {
+    /** Each goes through the whole state. */
+    private static final int MOST_SEARCHES = 3;
+
     private final UnsavedState state;
     private final ObjectTable table;
     private final HandedOutParts handedOut = new HandedOutParts();
@@ -22,18 +29,33 @@ final class UnmarkedParts {
     /** Those without numbers that calls were given or have copied: one that is given again may have come into the state meanwhile. By identity. */
     private @Nullable Cache<Object, Boolean> met;
 
+    private int searches;
+    private boolean readByStore;
+
     UnmarkedParts(UnsavedState state, ObjectTable table) {
         this.state = state;
         this.table = table;
     }
 
-    /** One was taken out of the state. Called by any thread; one that has the lock has it written or compared. */
+    /** One was taken out of the state. Called by any thread. */
     void handedOut(Object part) {
-        if (!UndoLog.isPaused()) {
+        boolean hasLock = state.durable().lock().isHeldByCurrentThread();
+        if (!UndoLog.isPaused() && !(hasLock && readByStore)) {
             handedOut.add(part);
-            if (!state.durable().lock().isHeldByCurrentThread()) {
+            if (!hasLock) {
                 inHandsOfCaller(part);
             }
+        }
+    }
+
+    /** Has the state written or compared outside of calls. What that takes out is in nobody's hands, and must not push out what is. */
+    boolean read(BooleanSupplier reading) {
+        boolean before = readByStore;
+        readByStore = true;
+        try {
+            return reading.getAsBoolean();
+        } finally {
+            readByStore = before;
         }
     }
 
@@ -102,6 +124,38 @@ final class UnmarkedParts {
             }
         });
         return anyNew[0];
+    }
+
+    /** Takes what a checkpoint is about to find changed by comparing, and warns of a part that no journaled call would have compared. */
+    Consumer<Object> foundByCheckpoint() {
+        if (searches == MOST_SEARCHES || table.comparesLittle()) {
+            return any -> {};
+        }
+        Set<Object> watched = Collections.newSetFromMap(new IdentityHashMap<>());
+        return part -> {
+            if (searches == MOST_SEARCHES) {
+                return;
+            }
+            if (watched.isEmpty()) {
+                given.forEach(watched::add);
+                HandedOutParts.forEach(handedOut.all(), table, watched::add);
+            }
+            if (!watched.contains(part)) {
+                searches++;
+                tellIfPart(part);
+            }
+        };
+    }
+
+    private void tellIfPart(Object part) {
+        DurableObject owner = state.durable();
+        if (state.has(part) && owner.store().isFirst(List.of(owner.type().type(), part.getClass()))) {
+            owner.store()
+                    .notice("A " + part.getClass().getSimpleName() + " of " + owner
+                            + " was changed outside of its methods, long after it was given or taken out. Only a checkpoint has"
+                            + " found that, and a crash before it would have lost the change; change it in a @Journaled method,"
+                            + " or take it out again before you change it");
+        }
     }
 
     /** A checkpoint was taken: what it does not know is no part of the state. */

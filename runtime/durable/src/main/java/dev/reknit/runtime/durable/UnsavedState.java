@@ -712,9 +712,12 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             lookAtFile(before, Long.MAX_VALUE, this::found);
             look = null;
         }
-        if (!dirty || changed.isKnown()) {
+        if (!dirty || changed.isKnown() || table.comparesLittle()) {
             // What is known to have changed is written if anything is, so only then need it not be compared.
-            table.compare(each -> dirty && changed.isKnown() && (isKnown(each) || underWay.has(each)), this::found);
+            Consumer<Object> late = unmarked.foundByCheckpoint();
+            table.compare(
+                    each -> dirty && changed.isKnown() && (isKnown(each) || underWay.has(each)),
+                    late.andThen(this::found));
         }
         return dirty;
     }

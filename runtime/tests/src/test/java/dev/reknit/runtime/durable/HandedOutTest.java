@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.reflect.InvocationTargetException;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a journaled call has given out is changed outside of calls. The next journaled call makes that safe. */
@@ -108,6 +110,10 @@ class HandedOutTest {
         @Journaled
         void sync() {}
 
+        String[] row(int which) {
+            return rows.get(which);
+        }
+
         @Override
         public String toString() {
             return orders + " " + Arrays.deepToString(rows.toArray());
@@ -179,6 +185,34 @@ class HandedOutTest {
         assertIsSafe(shop -> shop.split("a,b"), row -> row[0] = "z");
     }
 
+    /** A checkpoint takes out more than are remembered. */
+    @Test
+    void arrayThatIsReturned_andKeptOverACheckpoint() {
+        assertIsSafe(
+                shop -> {
+                    String[] row = shop.split("a,b");
+                    IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"b"}));
+                    checkpointAndLookAgain(shop);
+                    shop.sync();
+                    return row;
+                },
+                row -> row[0] = "z");
+    }
+
+    @Test
+    void arrayThatIsTakenOutAgain_isAmongTheLast() {
+        assertIsSafe(
+                shop -> {
+                    IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"b"}));
+                    checkpointAndLookAgain(shop);
+                    IntStream.range(0, 100).forEach(shop::row);
+                    String[] row = shop.row(0);
+                    shop.sync();
+                    return row;
+                },
+                row -> row[0] = "z");
+    }
+
     /** Other calls come between, with arrays of their own. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 7})
@@ -202,6 +236,54 @@ class HandedOutTest {
             IntStream.range(0, 5).forEach(any -> shop.extend(0));
             assertThat(Checkpoints.status(shop).position()).isEqualTo(before + 5);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "100, 1"})
+    void arrayThatWasGiven_isToldOfIfOnlyACheckpointFindsItChanged(int callsBetween, int warnings) {
+        try (World world = new World(disk)) {
+            Shop shop = new Shop();
+            IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"b"}));
+            String[] row = {"a"};
+            shop.keep(row);
+            IntStream.range(0, callsBetween).forEach(any -> shop.keep(new String[] {"b"}));
+            for (String now : List.of("x", "y", "z")) {
+                checkpointAndLookAgain(shop);
+                row[0] = now;
+            }
+            assertThat(lateFinds(world)).hasSize(warnings).allMatch(each -> each.contains("A String[] of shop"));
+        }
+    }
+
+    @Test
+    void partsThatCallsChange_orThatWereJustTakenOut_orAreGone_areNotToldOf() {
+        try (World world = new World(disk)) {
+            Shop shop = new Shop();
+            Order gone = shop.create();
+            IntStream.range(0, 100).forEach(any -> shop.create());
+            String[] row = shop.split("a");
+            checkpointAndLookAgain(shop);
+            shop.take();
+            shop.extend(0);
+            checkpointAndLookAgain(shop);
+            row[0] = "z";
+            gone.lines.add("rice");
+            Checkpoints.checkpoint(shop);
+            assertThat(lateFinds(world)).isEmpty();
+        }
+    }
+
+    /** What one checkpoint has written, the next looks at once more in any case. */
+    private static void checkpointAndLookAgain(Shop shop) {
+        Checkpoints.checkpoint(shop);
+        Checkpoints.checkpoint(shop);
+    }
+
+    private static List<String> lateFinds(World world) {
+        return world.events(StoreEvent.Noticed.class).stream()
+                .map(Object::toString)
+                .filter(each -> each.contains("Only a checkpoint has found that"))
+                .toList();
     }
 
     @Test
