@@ -84,17 +84,17 @@ final class FinalFields {
     /**
      * Those of a constructed object that hold other values than were saved, each as {@code Class.field}.
      *
-     * @param saved where its saved fields begin
+     * @param saved stands where its saved fields begin, and stays there
      */
-    static List<String> differing(Object there, StoredClass type, StateReader.Place saved, GraphDecoding graph) {
+    static List<String> differing(Object there, StoredClass type, ByteInput saved, GraphDecoding graph) {
         List<String> names = new ArrayList<>(0);
         StateReader in = new StateReader(graph);
-        in.enter(saved.bytes(), saved.at(), saved.end(), -1);
+        in.enter(saved.bytes, saved.at, saved.end, -1);
         for (Shape.Field each : type.fields().subList(0, type.descriptor.finals())) {
             int from = in.at;
             graph.stored().scan().skip(each.letter(), in, null);
             int to = in.at;
-            Field field = each.letter() == 'L' && saved.bytes()[from] == Tag.OBJECT
+            Field field = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT
                     ? null
                     : field(there.getClass(), each.name());
             in.at = from;

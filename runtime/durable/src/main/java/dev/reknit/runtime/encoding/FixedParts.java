@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * {@code Optional}. What the constructor has made is paired with what was saved by name, key or place. For one thread.
  */
 final class FixedParts {
+    /** Each element of a set is held against each. */
+    private static final int MOST_OF_SET = 256;
+
     private final GraphDecoding graph;
     private final StoredGraph stored;
 
@@ -50,9 +53,30 @@ final class FixedParts {
         } else {
             List<Long> saved = new ArrayList<>();
             stored.scan().made(type, in, saved::add);
-            boolean hasOrder = !(there instanceof Set) || saved.size() == 1;
-            pair(saved, hasOrder ? held(to -> Serializers.of(there).write(there, to)) : List.of(), there);
+            List<Object> held = held(to -> Serializers.of(there).write(there, to));
+            if (there instanceof Set && (saved.size() > 1 || held.size() > 1)) {
+                saved.stream()
+                        .filter(this::leadsToChange)
+                        .forEach(each -> pair(List.of(each), alike(each, held), there));
+            } else {
+                pair(saved, held, there);
+            }
         }
+    }
+
+    /** A set has no order. Its elements are known by their classes and the values of their final fields, such as a name. */
+    private List<Object> alike(long saved, List<Object> elements) {
+        if (elements.size() > MOST_OF_SET) {
+            return List.of();
+        }
+        int slot = stored.slot(saved);
+        StoredClass type = stored.typeOf(slot);
+        ByteInput in = stored.input(slot);
+        in.at = stored.slots().starts[slot];
+        return elements.stream()
+                .filter(each -> Serializers.of(each).descriptor().name().equals(type.descriptor.name()))
+                .filter(each -> FinalFields.differing(each, type, in, graph).isEmpty())
+                .toList();
     }
 
     private void refill(StoredClass type, ByteInput in, Record there) {

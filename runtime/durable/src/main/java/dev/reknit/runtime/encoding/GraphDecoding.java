@@ -449,7 +449,7 @@ public final class GraphDecoding {
         reader.enter(stored.part(slots.parts[slot]), slots.places[slot], slots.ends[slot], slot);
         reader.begin(type);
         if (serializer instanceof SaveableSerializer) {
-            differing.addAll(FinalFields.differing(there, type, reader.leave(), this));
+            differing.addAll(FinalFields.differing(there, type, reader, this));
         }
         serializer.refill(there, reader);
         if (!reader.isMapped()) {

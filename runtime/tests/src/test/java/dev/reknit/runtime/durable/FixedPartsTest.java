@@ -38,6 +38,20 @@ class FixedPartsTest {
         private long count;
     }
 
+    static final class Named {
+        private final String name;
+        private final Counter counter = new Counter();
+
+        Named(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
     static final class Rule {
         private final List<String> words = List.of("never");
     }
@@ -201,9 +215,35 @@ class FixedPartsTest {
     }
 
     @Test
-    void setOfSeveral_isRefused() {
+    void setOfSeveralThatAreAlike_isRefused() {
         save(() -> Set.of(new Counter(), new Counter()));
         assertRefused(() -> Set.of(new Counter(), new Counter()));
+    }
+
+    @Test
+    void setWithoutTheElement_isRefused() {
+        save(() -> Set.of(new Named("a"), new Named("b")));
+        assertRefused(() -> Set.of(new Named("a"), new Named("c")));
+    }
+
+    @Test
+    void setOfSeveral_isFilledByClassesAndFinalValues() {
+        for (long run = 1; run <= 3; run++) {
+            Named a = new Named("a");
+            Named b = new Named("b");
+            Counter alone = new Counter();
+            Pair c = new Pair("c", new Counter(), 0, "");
+            Pair d = new Pair("d", new Counter(), 0, "");
+            try (World ignored = new World(disk)) {
+                Holder holder = new Holder(() -> Set.of(a, "text", b, alone, c, d, new Rule()));
+                List<Counter> all = List.of(a.counter, b.counter, alone, (Counter) c.first(), (Counter) d.first());
+                for (int i = 0; i < all.size(); i++) {
+                    assertThat(all.get(i).count).isEqualTo((run - 1) * (i + 1));
+                    all.get(i).count += i + 1;
+                }
+                Checkpoints.checkpoint(holder);
+            }
+        }
     }
 
     @Test
