@@ -174,6 +174,17 @@ final class GraphSnapshot extends Several {
         return any;
     }
 
+    /** What it has of the objects that ask others, but for some. */
+    GraphSnapshot tablesBut(Set<Object> others) {
+        return new GraphSnapshot(
+                asking.stream().filter(each -> !others.contains(each.object())).toList(), List.of(), 0);
+    }
+
+    /** What is wrong with the objects that ask no others. */
+    List<RestoreFailure> independentDamages() {
+        return new GraphSnapshot(independent, List.of(), 0).damages();
+    }
+
     private List<RestoreFailure> damages() {
         List<RestoreFailure> damages = new ArrayList<>();
         for (List<Saved<?, ?>> each : List.of(independent, asking)) {

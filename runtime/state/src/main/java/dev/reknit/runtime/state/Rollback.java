@@ -1,6 +1,10 @@
 package dev.reknit.runtime.state;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** What comes of taking back entries: how much was put back, and what could not be. Used again and again. */
 final class Rollback {
@@ -10,6 +14,10 @@ final class Rollback {
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> damages = List.of();
     private int restored;
+    private final Map<GraphSnapshot, Damaged> damaged = new IdentityHashMap<>(0);
+
+    /** What could not be put back of a snapshot, and which of that no other entry can mend. */
+    private record Damaged(List<RestoreFailure> all, List<RestoreFailure> lasting) {}
 
     /**
      * Begins.
@@ -37,7 +45,11 @@ final class Rollback {
     void restore(GraphSnapshot snapshot) {
         snapshots.add(snapshot);
         restored += snapshot.objects() - 1;
-        damages.addAll(snapshot.restore());
+        List<RestoreFailure> found = snapshot.restore();
+        damages.addAll(found);
+        if (!found.isEmpty()) {
+            damaged.put(snapshot, new Damaged(found, snapshot.independentDamages()));
+        }
         for (Unsaved each : snapshot.unsaved()) {
             damages.add(RestoreFailure.of(each));
         }
@@ -45,6 +57,9 @@ final class Rollback {
 
     /** Has tables find their keys again that were restored before their keys were. */
     void settle() {
+        if (!damaged.isEmpty()) {
+            restoreAgain();
+        }
         boolean any = !snapshots.isEmpty();
         for (int pass = 0; any && pass < MOST_PASSES; pass++) {
             any = false;
@@ -54,8 +69,27 @@ final class Rollback {
         }
     }
 
+    /** A tree that was filled while its keys still had the fields of the failed call has another order, or fewer entries. Of several copies, the oldest counts. */
+    private void restoreAgain() {
+        Set<Object> older = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int i = snapshots.size() - 1; i >= 0; i--) {
+            GraphSnapshot each = snapshots.get(i);
+            Damaged first = damaged.remove(each);
+            if (first != null) {
+                List<RestoreFailure> left = each.tablesBut(older).restore();
+                damages.removeAll(first.all);
+                damages.addAll(first.lasting);
+                damages.addAll(left);
+            }
+            each.forEach(older::add);
+        }
+    }
+
     /** Ends, and lets go of everything. */
     void end() {
+        if (!damaged.isEmpty()) {
+            damaged.clear();
+        }
         damages = List.of();
         snapshots = List.of();
     }
