@@ -59,7 +59,7 @@ final class Outcome {
         }
     }
 
-    /** Of warnings, those about rules are logged: a rule is not beside the code that it is about. */
+    /** Of warnings, those about rules are logged, since a rule is not beside the code that it is about; and those of which nothing else would tell. */
     private void doubtful(ClassLoader loader, Problem problem, ClassReport of) {
         for (String each : of.rules()) {
             if (problem.message().startsWith(each.concat(": contradicts"))
@@ -69,6 +69,17 @@ final class Outcome {
                 return;
             }
         }
+        if (problem.message().startsWith("not applied") || isAboutSavedState(problem, of)) {
+            log.doubtful(loader, problem.className(), problem.line());
+            line("doubtful   ".concat(problem.line()));
+        }
+    }
+
+    private static boolean isAboutSavedState(Problem problem, ClassReport of) {
+        String annotation = problem.attribute();
+        return annotation.startsWith("Journaled")
+                || annotation.startsWith("Atomic")
+                || (annotation.startsWith("Checkpointed") && of.durable() != null);
     }
 
     /** A class was woven. */

@@ -6,6 +6,8 @@ import com.acme.AnyClient;
 import com.acme.Client;
 import com.acme.Flaky;
 import com.acme.Hopeless;
+import com.acme.Overridden;
+import com.acme.Overriding;
 import com.acme.Plain;
 import dev.reknit.agent.Program.Result;
 import java.nio.file.Files;
@@ -156,6 +158,22 @@ class AgentIT {
                 .contains("a native method has no body to guard")
                 .as("one warning for one place")
                 .containsOnlyOnce("gave up");
+    }
+
+    @Test
+    void annotationThatIsNotApplied_isWarnedOf() throws Exception {
+        Path jar = Jars.pack(folder.resolve("overridden.jar"), Overridden.class, Overriding.class);
+        Result result = Program.java()
+                .agent()
+                .classPath(jar, Jars.annotations(folder))
+                .main(Overridden.class)
+                .run()
+                .ok();
+
+        assertThat(result.out()).isEqualTo("ran\n");
+        assertThat(result.errors())
+                .containsOnlyOnce("annotation may not do what is meant class=com.acme.Overriding")
+                .contains("it is on com.acme.Overridden.run(), which this overrides");
     }
 
     @Test

@@ -59,6 +59,13 @@ public final class WeaveLog {
         }
     }
 
+    /** There is a warning about a class; said once for each reason. */
+    public void doubtful(ClassLoader loader, String className, String reason) {
+        if (refused.add(new Event.AnnotationDoubtful(null, className, reason))) {
+            post(new Event.AnnotationDoubtful(loader, className, reason));
+        }
+    }
+
     /** A rule has no effect, on a member or at all; said once for each reason. */
     public void ruleWithoutEffect(@Nullable ClassLoader loader, String rule, String reason) {
         Event event = new Event.RuleWithoutEffect(loader, rule, reason);

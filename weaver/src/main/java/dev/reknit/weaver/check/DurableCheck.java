@@ -45,6 +45,7 @@ final class DurableCheck {
         checkSources();
         checkConstructors();
         new GivenObjects(at, problems).check();
+        Constants.check(at, problems);
     }
 
     /** An object has its saved state at the end of the first constructor; what others do after that is done to it. */

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Surroundings {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
+    private static final String KEY = "Ldev/reknit/Key;";
     private static final PlatformCalls NOBODY = (owner, name, descriptor) -> {};
 
     private final Subject subject;
@@ -93,12 +94,13 @@ final class Surroundings {
                 subject.guarded().descriptor()));
         for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
             if (seen.add(next)) {
-                uses(next.owner()).getOrDefault(next.member(), Set.of()).forEach(this::look);
+                String from = next.owner();
+                uses(from).getOrDefault(next.member(), Set.of()).forEach(each -> look(each, from));
             }
         }
     }
 
-    private void look(Use use) {
+    private void look(Use use, String from) {
         if (use.owner().equals("java/lang/Object") && use.name().equals("wait")) {
             found.add(
                     "calls wait(), and keeps out the journaled calls on the object that could notify it; wait before, in a method that is"
@@ -115,7 +117,7 @@ final class Surroundings {
         } else if (outermost(use.owner()).equals(outermost(subject.type().name()))) {
             ahead.add(use);
         }
-        if (!use.isField() && !use.name().equals("<init>")) {
+        if (!use.owner().equals(from)) {
             lookAtOwner(use);
         }
     }
@@ -137,14 +139,30 @@ final class Surroundings {
 
     private void lookAtOwner(Use use) {
         ClassModel owner = subject.index().find(use.owner()).orElse(null);
-        if (owner == null || owner.isInterface() || isOwn(owner)) {
+        if (owner == null || !isOfAnother(use)) {
             return;
         }
-        if (subject.index().annotation(owner, CHECKPOINTED).isPresent()) {
-            found.add("calls " + simpleName(use.owner()) + "." + use.name()
-                    + "(…), of another durable object, which may answer otherwise, or change twice, when the call is run again; let the caller ask, and"
+        String name = simpleName(use.owner());
+        if (use.name().equals("<init>")) {
+            found.add("constructs a " + name
+                    + ", another durable object, which may be there already, or deleted, when the call is run again; let the caller construct"
+                    + " it, or use an @Atomic method");
+        } else if (!use.isField()
+                || owner.field(use.name())
+                        .filter(each -> !each.isStatic() && each.annotation(KEY).isEmpty())
+                        .isPresent()) {
+            found.add((use.isField() ? "uses " : "calls ") + name + "." + use.name() + (use.isField() ? "" : "(…)")
+                    + ", of another durable object, which may answer otherwise, or change twice, when the call is run again; let the caller ask, and"
                     + " pass what it got, or change both in an @Atomic method");
         }
+    }
+
+    private boolean isOfAnother(Use use) {
+        return subject.index()
+                .find(use.owner())
+                .filter(each -> !each.isInterface() && !isOwn(each))
+                .flatMap(each -> subject.index().annotation(each, CHECKPOINTED))
+                .isPresent();
     }
 
     /** Whether it may be the object itself that is called. */

@@ -97,7 +97,7 @@ public record ClassModel(
     boolean passesOnAnnotations() {
         boolean annotated = isAnnotated(annotations);
         for (MethodModel each : methods) {
-            annotated |= isContract(each) && isAnnotated(each.annotations());
+            annotated |= isForHeirs(each) && isAnnotated(each.annotations());
         }
         return annotated;
     }
@@ -107,7 +107,7 @@ public record ClassModel(
         StringBuilder all = new StringBuilder();
         append(annotations, all);
         for (MethodModel each : methods) {
-            if (isContract(each)) {
+            if (isForHeirs(each)) {
                 append(each.annotations(), all.append(each.name()).append(each.descriptor()));
             }
         }
@@ -139,6 +139,20 @@ public record ClassModel(
         return isInterface()
                 ? !method.isStatic() && !method.has(Opcodes.ACC_PRIVATE) && !method.isInitializer()
                 : method.has(Opcodes.ACC_ABSTRACT);
+    }
+
+    /** Who overrides an atomic method does not get the annotation, but is told so. */
+    private boolean isForHeirs(MethodModel method) {
+        return isContract(method)
+                || (isOverridable(method)
+                        && method.annotation("Ldev/reknit/Atomic;").isPresent());
+    }
+
+    /** Whether a subclass can override a method. */
+    boolean isOverridable(MethodModel method) {
+        return (access & Opcodes.ACC_FINAL) == 0
+                && (method.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL)) == 0
+                && !method.isInitializer();
     }
 
     private static boolean isAnnotated(List<AnnotationModel> annotations) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -89,6 +90,19 @@ public final class Declarations {
             found = meant ? from(above.get(i), each -> isImplementedBy(each, method), descriptor) : null;
         }
         return Optional.ofNullable(found);
+    }
+
+    /** The annotation of a descriptor on the nearest method that has one, of those that a method overrides. */
+    public Optional<Found> findOnOverridden(MethodModel method, String descriptor) {
+        if (method.isStatic() || method.has(Opcodes.ACC_PRIVATE)) {
+            return Optional.empty();
+        }
+        return above.stream()
+                .flatMap(supertype -> supertype.methods().stream()
+                        .filter(each -> supertype.isOverridable(each) && isImplementedBy(each, method))
+                        .map(each -> on(supertype, each, each.annotations(), descriptor)))
+                .filter(Objects::nonNull)
+                .findFirst();
     }
 
     /** Whether it is one of the methods that every object has; collections call these, and no interface means them. */

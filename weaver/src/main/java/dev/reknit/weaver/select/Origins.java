@@ -42,6 +42,15 @@ final class Origins {
                         .orElse(null);
     }
 
+    /** An annotation that does not hold for a method, though one that it overrides has it; null if there is none. */
+    @Nullable
+    Applied findOnOverridden(PolicyAnnotation guard, MethodModel method) {
+        return declarations
+                .findOnOverridden(method, guard.descriptor())
+                .map(each -> applied(guard, each, false))
+                .orElse(null);
+    }
+
     /** What the interface says that a lambda implements. */
     List<Applied> find(ClassModel.Lambda lambda) {
         List<Applied> applied = new ArrayList<>();

@@ -171,6 +171,7 @@ public final class Selection {
         }
         Problems found = new Problems();
         List<Applied> applied = applied(method, found);
+        warnOfOverride(method, applied);
         if (applied.isEmpty() || !isWeavable(method, applied)) {
             return;
         }
@@ -199,6 +200,26 @@ public final class Selection {
             methods.add(plan(method, acting));
         } else if (!whole && promisesMore(new MethodPlan(method, applied)) && hasBody(method)) {
             refused.add(Durability.refused(type, method, errors(before)));
+        }
+    }
+
+    /** Callers rely on the annotation of the method that they name. An override that says {@code @Checkpointed} means it. */
+    private void warnOfOverride(MethodModel method, List<Applied> applied) {
+        if (!hasBody(method)
+                || promisesMore(new MethodPlan(method, applied))
+                || origins.isOn(method, PolicyAnnotation.CHECKPOINTED)) {
+            return;
+        }
+        for (PolicyAnnotation guard : List.of(PolicyAnnotation.JOURNALED, PolicyAnnotation.ATOMIC)) {
+            Applied above = origins.findOnOverridden(guard, method);
+            if (above != null) {
+                Problems found = new Problems();
+                found.warning(
+                        new Subject(type, method, null, above.values(), index),
+                        "not applied: it is on " + above.inheritedFrom()
+                                + ", which this overrides, so it does not hold for what is changed here; annotate this method, too");
+                problems.addAll(found.all());
+            }
         }
     }
 

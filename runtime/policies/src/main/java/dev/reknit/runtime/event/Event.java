@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Event
         permits Event.AtSite,
                 Event.ClassRefused,
+                Event.AnnotationDoubtful,
                 Event.ClassWoven,
                 Event.RuleWithoutEffect,
                 Event.ThreadsExhausted,
@@ -407,6 +408,24 @@ public sealed interface Event
         @Override
         public Kind kind() {
             return Kind.CLASS_REFUSED;
+        }
+
+        @Override
+        public void fields(Fields to) {
+            to.put("class", className);
+            to.put("reason", reason);
+        }
+    }
+
+    /**
+     * The agent has a warning of the weaver: an annotation was not applied, or what is to be saved may not come back.
+     *
+     * @param reason the place, what is wrong, and how to mend it
+     */
+    record AnnotationDoubtful(@Nullable ClassLoader loader, String className, String reason) implements Event {
+        @Override
+        public Kind kind() {
+            return Kind.ANNOTATION_DOUBTFUL;
         }
 
         @Override

@@ -68,6 +68,8 @@ public enum Kind {
     CLASS_WOVEN("weave", Severity.DEBUG, "class woven"),
     /** {@link Event.ClassRefused}. */
     CLASS_REFUSED("weave", Severity.ERROR, "not woven"),
+    /** {@link Event.AnnotationDoubtful}. */
+    ANNOTATION_DOUBTFUL("weave", Severity.WARN, "annotation may not do what is meant"),
     /** {@link Event.RuleWithoutEffect}. */
     RULE_WITHOUT_EFFECT("weave", Severity.WARN, "rule without effect"),
     /** {@link Event.HedgeStarted}. */

@@ -70,6 +70,67 @@ final class DurableCases {
     })
     static class Ranges {}
 
+    @SuppressWarnings("ImmutableEnumChecker")
+    enum Size {
+        SMALL("s");
+
+        private final List<String> buyers = new ArrayList<>();
+        private final List<String> names = List.of("small");
+        private String label;
+        private int sold;
+        private transient int asked;
+
+        Size(String label) {
+            this.label = label;
+        }
+
+        String ask() {
+            return label + names + buyers + asked++;
+        }
+    }
+
+    static final class Group {
+        static final Group ALL = new Group();
+
+        final List<String> members = new ArrayList<>();
+    }
+
+    static final class Status {
+        static final Status OPEN = new Status();
+
+        final List<String> next = List.of("closed");
+    }
+
+    static final class Node {
+        static final Node NIL = new Node();
+
+        private Node next = NIL;
+
+        Node next() {
+            return next;
+        }
+    }
+
+    @Checkpointed
+    @Expect({
+        "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Group.ALL, of which only the name is saved, so"
+                + " that changes of members are neither saved nor taken back; keep that in the durable object, or mark it @Ephemeral",
+        "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Node.NIL, which comes back as a copy, since its"
+                + " class has fields that are not final; do not compare it by ==, and use null or a field of the durable object in its place",
+        "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Size.SMALL, of which only the name is saved, so"
+                + " that changes of buyers, sold are neither saved nor taken back; keep that in the durable object, or mark it @Ephemeral"
+    })
+    static class WithConstants {
+        private final List<Size> sizes = new ArrayList<>();
+        private final List<Group> groups = new ArrayList<>();
+        private final List<Status> states = new ArrayList<>();
+        private final List<Node> nodes = new ArrayList<>();
+
+        int sell() {
+            return sizes.get(0).sold++ + groups.size() + states.size() + nodes.size();
+        }
+    }
+
     @Checkpointed
     @Expect(
             "error: @Checkpointed: has a constructor that writes limit after this(…), by when the object has its saved state;"

@@ -41,6 +41,34 @@ final class JournaledCases {
     }
 
     @Checkpointed
+    static class Base<T> {
+        @Journaled
+        void save(T value) {}
+
+        @Journaled
+        void again() {}
+
+        @Journaled
+        void meant() {}
+    }
+
+    static class Heir extends Base<String> {
+        @Override
+        @Expect(
+                "warning: @Journaled: not applied: it is on dev.reknit.weaver.check.cases.JournaledCases$Base.save(Object), which"
+                        + " this overrides, so it does not hold for what is changed here; annotate this method, too")
+        void save(String value) {}
+
+        @Override
+        @Journaled
+        void again() {}
+
+        @Override
+        @Checkpointed
+        void meant() {}
+    }
+
+    @Checkpointed
     static class Journal {
         private int count;
 
