@@ -112,6 +112,9 @@ final class CheckpointIndex {
         List<StoredCheckpoint> taken =
                 all.stream().filter(each -> each.position() < position).toList();
         all.removeAll(taken);
+        if (all.isEmpty()) {
+            byObject.remove(identity);
+        }
         return taken;
     }
 

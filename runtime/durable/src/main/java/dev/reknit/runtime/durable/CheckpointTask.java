@@ -186,6 +186,7 @@ final class CheckpointTask {
         durable.triggers().taken();
         base = mayBuildOn(durable.base(), taken);
         UnsavedState.Taken encoded = encode(taken);
+        durable.referred().save(false);
         long root = encoded.root();
         position = store.store().isArchived() && store.store().failure() == null
                 ? unsaved.appendCopy(encoded)

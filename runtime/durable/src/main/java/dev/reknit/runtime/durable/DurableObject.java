@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Tracked;
@@ -55,6 +56,7 @@ final class DurableObject implements JournalOwner {
     private final Triggers triggers;
     private final Measures measures;
     private final Hold hold = new Hold(this);
+    private final ReferredObjects referred = new ReferredObjects(this);
     private final boolean made;
 
     private volatile UnsavedState unsaved;
@@ -73,6 +75,8 @@ final class DurableObject implements JournalOwner {
 
     /** Whether a call has changed anything since it was recovered. */
     private boolean used;
+
+    private boolean constructedInUnit;
 
     /** Why it is closed. */
     private volatile String ending = "";
@@ -301,8 +305,17 @@ final class DurableObject implements JournalOwner {
         end(why);
     }
 
-    /** If the unit fails that has constructed it, another attempt may construct it again. */
-    void constructedIn(UndoLog log) {
+    /** Whether a unit has constructed it, and nothing of it is saved yet. */
+    boolean isNewInUnit() {
+        return constructedInUnit && isOnlyConstructed();
+    }
+
+    /** A new one is saved with the unit that has constructed it. If that fails, another attempt may construct it again. */
+    void constructedIn(UndoLog log, HeldLocks unit, Object self) {
+        if (isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
+            constructedInUnit = true;
+            atomic.lock(self, atomic.site());
+        }
         log.begin(1, 0);
         log.put(this);
         log.end(CONSTRUCTED);
@@ -532,6 +545,37 @@ final class DurableObject implements JournalOwner {
     void tookOver() {
         tookOver = true;
         measures.changed();
+    }
+
+    ReferredObjects referred() {
+        return referred;
+    }
+
+    @Override
+    public void saveReferred() {
+        referred.save(true);
+    }
+
+    @Override
+    public void forgetReferred() {
+        referred.forget();
+    }
+
+    /** Whether its store may have nothing of it, though it is no stand-in for one that the program is still to construct. May be asked by any thread. */
+    boolean isOnlyConstructed() {
+        return unsaved.isOnlyConstructed() && !made && !madeForAnother && saves();
+    }
+
+    /** Writes to the log what its constructor has made, unless that was done; false if a call on it goes on, or may be taken back. */
+    boolean saveConstructed() {
+        return !isOnlyConstructed()
+                || (!lock.isHeldByCurrentThread()
+                        && betweenCalls(() -> {
+                            if (isSettled() && isOnlyConstructed()) {
+                                unsaved.logConstructed(null);
+                            }
+                            return isSettled();
+                        }));
     }
 
     void referredToBy(DurableObject other) {

@@ -4,6 +4,7 @@ import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.redundancy.StateTransfer;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore;
@@ -82,8 +83,9 @@ final class Durables {
         if (durable != null) {
             durable.takePlace();
             UndoLog log = UndoLog.current();
-            if (log != null && log.unit() != null) {
-                durable.constructedIn(log);
+            HeldLocks unit = log == null ? null : log.unit();
+            if (log != null && unit != null) {
+                durable.constructedIn(log, unit, self);
             }
         }
     }
@@ -150,7 +152,7 @@ final class Durables {
                 replicas.begin(durable);
             }
             if (type.recover() == Recover.AUTO || !store.hasAnythingOf(durable)) {
-                durable.recover(self);
+                NestedRecoveries.recover(durable, self);
             } else {
                 durable.waitForRecovery();
             }

@@ -15,6 +15,7 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.Stores;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -179,6 +180,7 @@ final class Recovery implements ReplayListener {
         GraphDecoding decoding = newest.decoding();
         decoding.fill(self, header.root());
         objects = decoding::find;
+        tellCollapsed(decoding.collapsed());
         tellUnknown(decoding.unknownFields());
         tellFinal(decoding.differingFinalFields());
         position = newest.position();
@@ -187,6 +189,21 @@ final class Recovery implements ReplayListener {
             durable.buildOn(file);
             durable.unsaved().begin(position, newest.header() != null);
         }
+    }
+
+    private void tellCollapsed(Set<String> kinds) {
+        if (kinds.isEmpty()) {
+            return;
+        }
+        String what = "keys of a " + String.join(", ", kinds)
+                + " that were saved apart are equal now, or are not found, so that entries are missing: equals or the comparator"
+                + " is another, or a key was changed while it was in there. ";
+        if (durable.type().onDivergence() == OnDivergence.REFUSE) {
+            throw new StateReadException(
+                    what
+                            + "Tell them apart as before, or take the loss with @Checkpointed(onDivergence = OnDivergence.TELL)");
+        }
+        store.notice("Of " + durable + ", " + what + "Older checkpoints have all, as long as they are kept");
     }
 
     private void tellFinal(List<String> fields) {

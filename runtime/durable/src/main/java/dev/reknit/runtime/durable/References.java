@@ -33,7 +33,7 @@ final class References implements StateOwners {
         DurableObject there = durables.find(said.store(), identity);
         Object object = there == null ? null : there.front();
         if (object == null) {
-            object = make(type, identity);
+            object = NestedRecoveries.within(() -> make(type, identity));
             there = DurableObject.of(object);
         }
         if (there == null || !there.identity().equals(identity)) {
@@ -42,6 +42,11 @@ final class References implements StateOwners {
         }
         there.referredToBy(from);
         return object;
+    }
+
+    @Override
+    public void referredTo(Object object) {
+        from.referred().add(object);
     }
 
     @Override

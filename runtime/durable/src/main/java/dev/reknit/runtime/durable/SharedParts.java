@@ -16,7 +16,7 @@ final class SharedParts {
         for (Marked part : durable.unsaved().table().takeForeign()) {
             Keeper keeper = Keeper.of(part);
             UnsavedState state = keeper == null ? null : UnsavedState.of(keeper);
-            if (state == null) {
+            if (state == null || DurableObject.of(part) != null) {
                 continue;
             }
             DurableObject other = state.durable();

@@ -105,6 +105,7 @@ final class StoreParticipant implements Participant {
         }
         changes.forEach(each -> checkShared(unit, each.durable));
         try {
+            changes.forEach(each -> each.durable.saveReferred());
             List<UnitRecord.Part> parts = new ArrayList<>(changes.size());
             for (Change each : changes) {
                 if (each.taken != null) {

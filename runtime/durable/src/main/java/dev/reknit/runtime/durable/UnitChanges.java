@@ -55,6 +55,7 @@ final class UnitChanges implements ChangedObjects {
         UnitChanges found = new UnitChanges(unit);
         UnlockedParts.check(unit, log, found.locked);
         log.changedSince(0, found);
+        found.addThoseThatAreNew();
         List<DurableObject> changed = new ArrayList<>(found.locked);
         changed.retainAll(found.changed);
         for (DurableObject each : changed) {
@@ -67,6 +68,17 @@ final class UnitChanges implements ChangedObjects {
         unit.changed(changed.size());
         if (Environment.current().wants(AtomicEvent.Committed.class)) {
             unit.describe(changed.stream().map(DurableObject::toString).collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** Those that the unit has constructed, and new ones to which it may have stored a reference. */
+    private void addThoseThatAreNew() {
+        boolean anyChanged = !changed.isEmpty();
+        for (DurableObject each : locked) {
+            if ((anyChanged ? each.isOnlyConstructed() : each.isNewInUnit())
+                    && !each.store().isOfOneObject()) {
+                tell(each, any -> {});
+            }
         }
     }
 

@@ -84,7 +84,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     private boolean any;
 
     /** Whether the store has nothing of the object yet. The constructor of the next process may set something else, so calls alone would not tell the state. */
-    private boolean onlyConstructed;
+    private volatile boolean onlyConstructed;
 
     /** The position of the checkpoint in the log that has what the constructor has made; 0 if there is none. */
     private long constructedAt;
@@ -433,8 +433,13 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         }
     }
 
-    /** An object that cannot be saved is told of, and lives by its journal. */
-    private void logConstructed(UndoLog log) {
+    /** Whether the store may have nothing of the object. */
+    boolean isOnlyConstructed() {
+        return onlyConstructed;
+    }
+
+    /** An object that cannot be saved is told of, and lives by its journal. Without a log, it is for {@link ReferredObjects}, who go on with those of this one. */
+    void logConstructed(@Nullable UndoLog log) {
         settle();
         if (since == NONE) {
             try {
@@ -499,17 +504,20 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         return table.refer(argument);
     }
 
-    private void log(UndoLog log) {
+    private void log(@Nullable UndoLog log) {
         Taken taken = takeForLog();
         long position;
         try {
+            if (log != null) {
+                durable.saveReferred();
+            }
             position = append(taken, false);
         } catch (Throwable failure) {
             putBack(taken);
             throw failure;
         }
         keep(taken, position);
-        if (log.depth() > 1) {
+        if (log != null && log.depth() > 1) {
             LoggedCheckpointUndo.note(log, durable, since);
         }
         SharedParts.tell(durable);

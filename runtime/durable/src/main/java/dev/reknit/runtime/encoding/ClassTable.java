@@ -41,6 +41,12 @@ public final class ClassTable {
         types = readable;
     }
 
+    /** Who finds what is referred to when it is read. */
+    StateOwners owners() {
+        StateTypes readable = types;
+        return readable == null ? StateOwners.NONE : readable.owners();
+    }
+
     /** Whether objects of a class that is written for the first time can be made again. */
     boolean mayComeBack(Serializer serializer) {
         int[] now = numbers;

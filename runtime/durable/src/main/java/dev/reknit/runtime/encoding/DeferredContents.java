@@ -3,24 +3,39 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.encoding.StoredGraph.Piece;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * Contents that wait because they ask their elements or keys for a hash or an order: maps and sets whose keys are objects, and changes of them.
  * They are filled when everything else has been read, and those first that a key of another one leads to. Where they lead to each other, some
- * hash is asked of an object that has not all its contents; no order would be right then.
+ * hash is asked of an object that has not all its contents; so in the end, those are filled anew that do not find their keys.
  */
 final class DeferredContents {
+    private static final int MOST_PASSES = 10;
+
     private final GraphDecoding graph;
     private final StoredGraph stored;
     private final Map<Integer, Waiting> waiting = new HashMap<>();
     private final Deque<Waiting> order = new ArrayDeque<>();
+    private final Deque<Waiting> passedOver = new ArrayDeque<>();
     private final BitSet seen = new BitSet();
-    private int now;
+
+    /** Those that have waited since the last {@link #settle}. */
+    private final BitSet filled = new BitSet();
+
+    /** Those that lack entries. */
+    private final BitSet lacking = new BitSet();
+
+    private boolean now;
 
     DeferredContents(GraphDecoding graph, StoredGraph stored) {
         this.graph = graph;
@@ -39,53 +54,172 @@ final class DeferredContents {
     void clear() {
         waiting.clear();
         order.clear();
-        now = 0;
+        passedOver.clear();
+        seen.clear();
+        filled.clear();
+        lacking.clear();
+        now = false;
     }
 
-    /** Whether they are being filled. */
+    /** Whether what is being filled has waited, so that its keys are whole. */
     boolean isNow() {
-        return now > 0;
+        return now;
+    }
+
+    /** Says so; returns what was said before. */
+    boolean now(boolean is) {
+        boolean before = now;
+        now = is;
+        return before;
     }
 
     /** Fills all. */
     void fillAll() {
-        seen.clear();
-        now++;
-        while (!order.isEmpty()) {
-            Waiting next = order.removeFirst();
-            if (waiting.get(next.slot) == next) {
-                fill(next);
-            }
+        while (!order.isEmpty() || !passedOver.isEmpty()) {
+            fillIfWaiting((order.isEmpty() ? passedOver : order).removeFirst().slot, any -> false);
         }
-        now--;
     }
 
-    private void fill(Waiting next) {
+    /** Fills all but some, which are left for {@link #fillAll}. */
+    void fillAllBut(IntPredicate later) {
+        while (!order.isEmpty()) {
+            Waiting next = order.removeFirst();
+            if (waiting.containsKey(next.slot) && later.test(next.slot)) {
+                passedOver.add(next);
+            } else {
+                fillIfWaiting(next.slot, later);
+            }
+        }
+    }
+
+    boolean isWaiting(int slot) {
+        return waiting.containsKey(slot);
+    }
+
+    /** Fills one, and before it those that its keys lead to, but for some. */
+    void fillIfWaiting(int slot, IntPredicate later) {
+        Waiting next = waiting.get(slot);
+        if (next != null) {
+            fill(begin(next), later);
+        }
+    }
+
+    /** One whose keys were made, and the objects that they lead to which are still to be looked at. */
+    private record Begun(Waiting waiting, List<Integer> open) {}
+
+    /** Fills it after all that its keys lead to; without recursion, since sets of neighbours lead to each other as far as a graph goes. */
+    private void fill(Begun first, IntPredicate later) {
+        Deque<Begun> begun = new ArrayDeque<>(List.of(first));
+        for (Begun last = begun.peek(); last != null; last = begun.peek()) {
+            if (last.open.isEmpty()) {
+                end(begun.pop().waiting);
+                continue;
+            }
+            int slot = last.open.remove(last.open.size() - 1);
+            if (!seen.get(slot)) {
+                seen.set(slot);
+                references(slot, last.open);
+                Waiting inner = waiting.get(slot);
+                if (inner != null && !later.test(slot)) {
+                    begun.push(begin(inner));
+                }
+            }
+        }
+    }
+
+    private Begun begin(Waiting next) {
         waiting.remove(next.slot);
         List<Integer> open = new ArrayList<>();
         keysOf(next, open);
-        prepare(open);
-        graph.fill(next.slot, next.piece, next.at, next.count);
+        for (int each : open) {
+            graph.object(stored.slots().number(each));
+        }
+        graph.drain();
+        return new Begun(next, open);
+    }
+
+    private void end(Waiting next) {
+        filled.set(next.slot);
+        boolean before = now(true);
+        if (!graph.tryToFill(next.slot, next.piece, next.at, next.count)) {
+            lacking.set(next.slot);
+        }
+        now = before;
         graph.drain();
     }
 
-    /** Fills what is reachable from some objects. */
-    private void prepare(List<Integer> open) {
-        for (int i = 0; i < open.size(); i++) {
-            graph.object(stored.slots().number(open.get(i)));
+    /** A map or set has taken two keys for one. */
+    void collapsed(int slot) {
+        lacking.set(slot);
+    }
+
+    /**
+     * All is there: fills anew what was filled too early.
+     *
+     * @param constructed the slots of the objects that their own constructors have made
+     * @param broken takes the names of the maps and sets that lack entries, or do not find them, all the same
+     */
+    void settle(BitSet constructed, Consumer<String> broken) {
+        if (filled.isEmpty() && lacking.isEmpty()) {
+            return;
         }
-        graph.drain();
-        while (!open.isEmpty()) {
-            int slot = open.remove(open.size() - 1);
-            if (!seen.get(slot)) {
-                seen.set(slot);
-                Waiting inner = waiting.get(slot);
-                if (inner != null) {
-                    fill(inner);
-                }
-                references(slot, open);
+        filled.or(lacking);
+        int[] all = filled.stream().toArray();
+        int[] wrong = forgetHashes(constructed) ? all : wrong(all);
+        for (int pass = 0, before = Integer.MAX_VALUE;
+                wrong.length > 0 && wrong.length < before && pass < MOST_PASSES;
+                pass++) {
+            before = pass == 0 ? Integer.MAX_VALUE : wrong.length;
+            Arrays.stream(wrong).forEach(each -> fillAnew(each, false));
+            wrong = wrong(all);
+        }
+        for (int each : all) {
+            // What a queue has cannot be looked for; and if a comparator still throws, that is to be told.
+            if (lacking.get(each) || stored.slots().objects[each] instanceof Queue) {
+                fillAnew(each, true);
             }
         }
+        Arrays.stream(wrong)
+                .forEach(each -> broken.accept(stored.typeOf(each).descriptor.name()));
+        filled.clear();
+        lacking.clear();
+    }
+
+    /** An object may have kept a hash from when it was not whole; whether there was any. */
+    private boolean forgetHashes(BitSet constructed) {
+        boolean any = false;
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            if (stored.slots().objects[slot] instanceof Saveable made && !constructed.get(slot) && graph.isNew(slot)) {
+                any |= Settling.of(made.getClass()).forgetNumbers(made);
+            }
+        }
+        return any;
+    }
+
+    private int[] wrong(int[] slots) {
+        return Arrays.stream(slots)
+                .filter(each -> lacking.get(each) || !findsItsKeys(each))
+                .toArray();
+    }
+
+    private boolean findsItsKeys(int slot) {
+        Object made = stored.slots().objects[slot];
+        return !((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Set<?> keys)
+                || keys.stream().allMatch(keys::contains);
+    }
+
+    private void fillAnew(int slot, boolean isLast) {
+        lacking.clear(slot);
+        int at = graph.empty(slot);
+        boolean before = now(true);
+        if (isLast) {
+            graph.fill(slot, -1, at, 0);
+        } else if (!graph.tryToFill(slot, -1, at, 0)) {
+            lacking.set(slot);
+        }
+        now = before;
+        graph.drain();
+        fillAll();
     }
 
     private void keysOf(Waiting next, List<Integer> to) {

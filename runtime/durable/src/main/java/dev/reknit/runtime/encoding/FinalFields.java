@@ -5,10 +5,11 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What is particular about final fields: what they refer to has to be there before the object, or is there and stays. */
@@ -24,20 +25,20 @@ final class FinalFields {
     static void deepestFirst(
             StoredGraph stored, int start, java.util.function.IntPredicate todo, java.util.function.IntConsumer make) {
         Deque<Integer> open = new ArrayDeque<>();
-        BitSet seen = new BitSet();
+        Set<Integer> seen = new HashSet<>();
         open.push(start);
         while (!open.isEmpty()) {
             int slot = open.element();
             if (!todo.test(slot)) {
                 open.pop();
-            } else if (seen.get(slot)) {
+            } else if (seen.contains(slot)) {
                 make.accept(slot);
                 open.pop();
             } else {
-                seen.set(slot);
+                seen.add(slot);
                 stored.scan().made(stored.typeOf(slot), stored.input(slot), number -> {
                     int to = stored.slot(number);
-                    if (todo.test(to) && !seen.get(to)) {
+                    if (todo.test(to) && !seen.contains(to)) {
                         open.push(to);
                     }
                 });

@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * first, then it is asked for the roots. For one thread.
  *
  * <p>An object is made when it is first referred to, by its class's code, which takes the final fields; its other fields and its contents are
- * read later, from a queue, so that deep structures need no deep stack. What asks its elements for their hash or order gets
- * them last, in {@link DeferredContents}.
+ * read later, in a {@link LoadOrder}. What asks its elements for their hash or order gets them last, in {@link DeferredContents}.
  */
 public final class GraphDecoding {
     /** How deep final fields may lead before what they refer to is made the other way round. */
@@ -25,6 +26,8 @@ public final class GraphDecoding {
     private final StoredGraph stored = new StoredGraph();
     private final Slots slots = stored.slots();
     private final List<String> differing = new ArrayList<>(0);
+    private final Set<String> collapsed = new TreeSet<>();
+    private final List<CopiedComponent> copies = new ArrayList<>(0);
     private final StateReader reader = new StateReader(this);
     private final DeferredContents late = new DeferredContents(this, stored);
     private final FixedParts fixed = new FixedParts(this);
@@ -37,7 +40,12 @@ public final class GraphDecoding {
     /** Which objects were made by their own constructors. */
     private final BitSet given = new BitSet();
 
-    private final Made queue = new Made();
+    private final EagerObjects eager = new EagerObjects(stored);
+    private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
+
+    /** At which depth fields are read without eager objects; -1 for none. */
+    private int withoutEager = -1;
+
     private int depth;
 
     /** Whether what is read is for a field that is not there any more, and of which objects that is true. */
@@ -70,6 +78,7 @@ public final class GraphDecoding {
      */
     public void record(int type, byte[] bytes) {
         stored.record(type, bytes);
+        eager.clear();
     }
 
     /**
@@ -116,7 +125,10 @@ public final class GraphDecoding {
         settled.clear();
         lenientSlots.clear();
         lenient = false;
-        queue.clear();
+        order.clear();
+        eager.clear();
+        copies.clear();
+        withoutEager = -1;
         depth = 0;
         late.clear();
         reader.reset();
@@ -149,6 +161,11 @@ public final class GraphDecoding {
         return differing.stream().distinct().toList();
     }
 
+    /** The kinds of maps and sets that have fewer entries than were saved, since some of their keys are equal now. */
+    public Set<String> collapsed() {
+        return collapsed;
+    }
+
     /** The saved fields that no field of today takes, each as {@code Class.field}, of the classes that were met. */
     public List<String> unknownFields() {
         List<String> names = new ArrayList<>();
@@ -169,8 +186,10 @@ public final class GraphDecoding {
      * @return whether the next encoding may build upon what was read
      */
     public boolean know(ObjectTable table) {
-        boolean current =
-                !converted && owners.isEmpty() && stored.classes().stream().allMatch(StoredClass::isCurrent);
+        boolean current = !converted
+                && collapsed.isEmpty()
+                && owners.isEmpty()
+                && stored.classes().stream().allMatch(StoredClass::isCurrent);
         if (current) {
             stored.classes().forEach(each -> table.classes().add(each.descriptor));
         }
@@ -196,6 +215,11 @@ public final class GraphDecoding {
     public @Nullable Object made(long number) {
         int slot = slots.find(number);
         return slot < 0 || slots.objects[slot] instanceof UnknownObject ? null : slots.objects[slot];
+    }
+
+    /** Whether no code of the program has had an object yet, but to ask for its hash or order. */
+    boolean isNew(int slot) {
+        return underWay.get(slot) && !settled.get(slot) && !owners.get(slot);
     }
 
     StateOwners owners() {
@@ -232,6 +256,12 @@ public final class GraphDecoding {
             throw StateTypes.unknown(type.descriptor.name());
         }
         return serializer;
+    }
+
+    /** As {@link #object}, for a field; null for what that is to get later. */
+    @Nullable
+    Object referred(long number) {
+        return withoutEager == depth && eager.isMadeWith(stored.slot(number)) ? null : object(number);
     }
 
     /** The object with a number, made if need be; it may not have its contents yet. */
@@ -281,7 +311,7 @@ public final class GraphDecoding {
         }
         depth--;
         reader.goBack(place);
-        queue.add(slot);
+        order.add(slot);
         return made;
     }
 
@@ -319,13 +349,17 @@ public final class GraphDecoding {
         }
         drain();
         late.fillAll();
+        late.settle(given, collapsed::add);
+        copies.forEach(CopiedComponent::complete);
+        copies.clear();
+        eager.forEachBroken(given, collapsed::add);
         List<Object> recovered = new ArrayList<>();
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
-            if (made instanceof Saveable && !owners.get(i) && !settled.get(i)) {
+            if ((made instanceof Saveable || made instanceof Record) && !owners.get(i) && !settled.get(i)) {
                 settled.set(i);
                 Settling settling = Settling.of(made.getClass());
-                converted |= settling.convert(made);
+                converted |= settling.convert(made, given.get(i));
                 if (made != root && settling.asks()) {
                     recovered.add(made);
                 }
@@ -334,14 +368,50 @@ public final class GraphDecoding {
         recovered.forEach(Settling::recovered);
     }
 
-    /** Reads the fields and contents of all that was made. */
+    /** Reads the fields and contents of what was made. */
     void drain() {
-        while (!queue.isEmpty()) {
-            load(queue.take());
+        order.drain();
+    }
+
+    /** The object of a slot is being made, and is about to use its parts if it is eager. */
+    void finishPartsOf(int slot) {
+        if (slot >= 0 && eager.has(slot)) {
+            boolean wasLenient = lenient;
+            order.finishPartsOf(slot);
+            lenient = wasLenient;
         }
     }
 
-    private void load(int slot) {
+    /**
+     * The constructor of a record has not just kept its components.
+     *
+     * @return whether that is news, so that they may not have been whole
+     */
+    boolean foundEager(int slot) {
+        if (slot < 0 || eager.parts(slot).isEmpty()) {
+            return false;
+        }
+        converted = true; // No checkpoint has the copies.
+        if (eager.has(slot)) {
+            return false;
+        }
+        eager.add(stored.typeOf(slot));
+        return true;
+    }
+
+    void copied(List<CopiedComponent> components) {
+        copies.addAll(components);
+    }
+
+    /** As {@link #load}, but leaves null in fields for which an eager object would have to be made. */
+    void loadWithoutEager(int slot) {
+        withoutEager = depth;
+        load(slot);
+        withoutEager = -1;
+    }
+
+    /** Gives an object its other fields, and its contents. */
+    void load(int slot) {
         StoredClass type = stored.typeOf(slot);
         Object made = Objects.requireNonNull(slots.objects[slot]);
         Serializer serializer = formNow(made);
@@ -385,7 +455,7 @@ public final class GraphDecoding {
             reader.enter(stored.part(piece.part()), i == from ? at : piece.from(), piece.to(), -1);
             reader.begin(StoredClass.NONE);
             if (piece.kind() == ClassTable.MORE) {
-                index = serializer.fill(made, reader, index);
+                index = fill(slot, made, serializer, index);
             } else if (late.isNow()) {
                 serializer.change(made, reader);
             } else {
@@ -400,6 +470,47 @@ public final class GraphDecoding {
             }
         }
         lenient = false;
+    }
+
+    /** As {@link #fill(int, int, int, int)}; false if a hash or a comparator of the program throws, which may miss what comes later. */
+    boolean tryToFill(int slot, int from, int at, int count) {
+        StateReader.Place place = reader.leave();
+        int before = depth;
+        try {
+            fill(slot, from, at, count);
+            return true;
+        } catch (RuntimeException thrown) {
+            if (thrown instanceof StateReadException || depth != before) {
+                throw thrown;
+            }
+            reader.goBack(place);
+            lenient = false;
+            return false;
+        }
+    }
+
+    /** Empties an object; gives the place where its contents begin. */
+    int empty(int slot) {
+        Object made = Objects.requireNonNull(slots.objects[slot]);
+        formNow(made).clear(made);
+        ByteInput in = stored.input(slot);
+        in.at = slots.starts[slot];
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
+        return in.at;
+    }
+
+    private int fill(int slot, Object made, Serializer serializer, int index) {
+        int before = keys(made);
+        int reached = serializer.fill(made, reader, index);
+        if (before >= 0 && keys(made) - before < reached - index) {
+            late.collapsed(slot);
+        }
+        return reached;
+    }
+
+    /** -1 for what has none. */
+    private static int keys(Object made) {
+        return made instanceof Map<?, ?> map ? map.size() : made instanceof Set<?> set ? set.size() : -1;
     }
 
     /** Takes an empty object as the one with a number, if there is none yet; gives the one that there is. */
@@ -456,7 +567,7 @@ public final class GraphDecoding {
             slots.places[slot] = reader.at;
         }
         reader.goBack(place);
-        queue.add(slot);
+        order.add(slot);
         if (serializer instanceof BuiltIn && FixedParts.isFixed(type.descriptor)) {
             fixed.refill(slot, there);
         }

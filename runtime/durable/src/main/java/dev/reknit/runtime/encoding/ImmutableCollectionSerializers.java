@@ -45,7 +45,7 @@ final class ImmutableCollectionSerializers extends Serializer {
         former("unmodifiableList", Contents.ELEMENTS, from -> Collections.unmodifiableList(takeAll(from)));
         former("unmodifiableSet", Contents.ELEMENTS, from -> {
             List<Object> all = takeAll(from);
-            from.finishReferred(all);
+            from.finishParts();
             return Collections.unmodifiableSet(new LinkedHashSet<>(all));
         });
         former("unmodifiableMap", Contents.ENTRIES, from -> Collections.unmodifiableMap(takeEntries(from)));
@@ -84,7 +84,7 @@ final class ImmutableCollectionSerializers extends Serializer {
     private static void sets(String name, Function<List<Object>, Object> of, Object... samples) {
         Function<StateReader, Object> make = from -> {
             List<Object> all = takeAll(from);
-            from.finishReferred(all);
+            from.finishParts();
             return of.apply(all);
         };
         add(name, new ImmutableCollectionSerializers(samples[0].getClass(), name, Contents.ELEMENTS, make), samples);
@@ -153,11 +153,7 @@ final class ImmutableCollectionSerializers extends Serializer {
         if (all.size() % 2 != 0) {
             throw from.damaged("a key without a value");
         }
-        List<Object> keys = new ArrayList<>();
-        for (int i = 0; i < all.size(); i += 2) {
-            keys.add(all.get(i));
-        }
-        from.finishReferred(keys);
+        from.finishParts();
         Map<Object, Object> map = new LinkedHashMap<>();
         for (int i = 0; i < all.size(); i += 2) {
             map.put(all.get(i), all.get(i + 1));

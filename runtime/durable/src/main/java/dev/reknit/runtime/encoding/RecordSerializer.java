@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -21,10 +22,18 @@ final class RecordSerializer extends Serializer {
     /** Object[]: Object. */
     private final MethodHandle constructor;
 
-    private RecordSerializer(Class<?> type, Shape shape, Kind kind, MethodHandle[] writers, MethodHandle constructor) {
+    private final Field[] fields;
+
+    private RecordSerializer(Class<?> type, Shape shape, Kind kind, MethodHandle[] writers, MethodHandle constructor)
+            throws NoSuchFieldException {
         super(type, List.of(shape), Descriptor.of(kind, List.of(SaveableSerializer.bare(shape))));
         this.writers = writers;
         this.constructor = constructor;
+        this.fields = new Field[writers.length];
+        for (int i = 0; i < fields.length; i++) {
+            fields[i] = type.getDeclaredField(shape.fields().get(i).name());
+            fields[i].setAccessible(true);
+        }
     }
 
     static Serializer of(Class<?> type) {
@@ -112,6 +121,45 @@ final class RecordSerializer extends Serializer {
     @Override
     Object make(StateReader from) {
         Object[] values = from.takeAll(shapes().get(0).fields());
+        if (descriptor().kind() == Kind.VALUE) {
+            return construct(values);
+        }
+        from.finishParts();
+        try {
+            Object made = construct(values);
+            List<CopiedComponent> copies = copies(made, values);
+            if (copies.isEmpty() || !from.foundEager()) {
+                from.copied(copies);
+                return made;
+            }
+        } catch (StateReadException refused) {
+            if (!from.foundEager()) {
+                throw refused;
+            }
+        }
+        from.finishParts();
+        Object made = construct(values);
+        from.copied(copies(made, values));
+        return made;
+    }
+
+    /** Most constructors just keep what they get, so that collections among that can be filled later. */
+    private List<CopiedComponent> copies(Object record, Object[] values) {
+        List<CopiedComponent> copies = new ArrayList<>(0);
+        try {
+            for (int i = 0; i < values.length; i++) {
+                Object kept = fields[i].get(record);
+                if (kept != values[i] && !(kept != null && Serializers.isInline(kept) && kept.equals(values[i]))) {
+                    copies.add(new CopiedComponent(fields[i], values[i], kept));
+                }
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError("the fields were made accessible", impossible);
+        }
+        return copies;
+    }
+
+    private Object construct(Object[] values) {
         try {
             return (Object) constructor.invokeExact(values);
         } catch (Throwable e) {

@@ -119,6 +119,9 @@ final class SaveableSerializer extends Serializer {
                 throw to.refusal("a " + type().getName() + ", which has a state of its own and " + reason
                         + ": mark the field @Ephemeral, or keep its key");
             }
+            if (!to.isGiven()) {
+                to.owners().referredTo(object);
+            }
             OwnerSerializer.of(type()).put(object, to);
             return;
         }

@@ -56,9 +56,12 @@ final class Serializers {
             return "which is a lambda: use an enum constant, or an object of a woven class";
         }
         String known = RefusedSerializer.reason(type);
+        if (known == null && type.getClassLoader() != null && (type.isAnonymousClass() || type.isLocalClass())) {
+            return "which is declared in code, so that its name changes when others are added before it: make it a static nested class";
+        }
         return known != null
                 ? known
-                : "which is neither woven nor has a codec: let the weaver see its class, or provide a StateCodec for it, or mark the field"
+                : "which is neither woven nor has a codec: let the weaver see its class (nest it in one of the state, or declare a field as it or as a type that it extends), or provide a StateCodec for it, or mark the field"
                         + " @Ephemeral";
     }
 

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.AfterRecovery;
+import dev.reknit.Ephemeral;
 import dev.reknit.runtime.OpenPackages;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -8,9 +9,9 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is done with the objects of a class when they have all that was saved: their collections are held against the types that fields declare for
@@ -25,22 +26,30 @@ public final class Settling {
     };
 
     private final List<Field> collections = new ArrayList<>();
+    private final List<Field> numbers = new ArrayList<>();
     private final List<Method> methods = new ArrayList<>();
 
     private Settling(Class<?> type) {
-        for (Class<?> each = type; each != null && Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+        for (Class<?> each = type;
+                each != null && (each.isRecord() || Saveable.class.isAssignableFrom(each));
+                each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
+                if (isUnsavedNumber(field)) {
+                    field.setAccessible(true);
+                    numbers.add(field);
+                }
                 if (!Modifier.isStatic(field.getModifiers())
                         && !Modifier.isTransient(field.getModifiers())
+                        && !field.isAnnotationPresent(Ephemeral.class)
                         && field.getGenericType() instanceof ParameterizedType
-                        && isCollection(field.getType())) {
+                        && ElementTypes.hasElements(field.getType())) {
                     field.setAccessible(true);
                     collections.add(field);
                 }
             }
             for (Method method : each.getDeclaredMethods()) {
-                if (method.isAnnotationPresent(AfterRecovery.class) && isLast(method)) {
+                if (!each.isRecord() && method.isAnnotationPresent(AfterRecovery.class) && isLast(method)) {
                     method.setAccessible(true);
                     methods.add(0, method);
                 }
@@ -48,8 +57,26 @@ public final class Settling {
         }
     }
 
-    private static boolean isCollection(Class<?> type) {
-        return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+    private static boolean isUnsavedNumber(Field field) {
+        return (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0
+                && !field.isSynthetic()
+                && (field.getType() == int.class || field.getType() == Integer.class)
+                && (Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class));
+    }
+
+    /** Empties the fields in which an object may keep its hash, and that are not saved; whether there was anything in them. */
+    boolean forgetNumbers(Object object) {
+        boolean any = false;
+        try {
+            for (Field each : numbers) {
+                Integer empty = each.getType() == int.class ? Integer.valueOf(0) : null;
+                any |= !Objects.equals(each.get(object), empty);
+                each.set(object, empty);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+        return any;
     }
 
     /** One that is overridden is called once. */
@@ -72,19 +99,34 @@ public final class Settling {
     /**
      * Gives the elements of collections the types that they are declared with today.
      *
+     * @param constructed whether its constructor has set its final fields
      * @return whether there were others
      * @throws StateReadException if that is not possible
      */
-    boolean convert(Object object) {
+    boolean convert(Object object, boolean constructed) {
         boolean converted = false;
         for (Field each : collections) {
             try {
-                converted |= new ElementTypes(each).convert(each.get(object));
+                ElementTypes types = new ElementTypes(each);
+                Object before = each.get(object);
+                Object now = types.convert(before);
+                if (now != before) {
+                    replace(each, object, now, constructed);
+                }
+                converted |= types.hasConverted();
             } catch (IllegalAccessException impossible) {
                 throw new AssertionError(impossible);
             }
         }
         return converted;
+    }
+
+    private static void replace(Field field, Object holder, @Nullable Object value, boolean constructed)
+            throws IllegalAccessException {
+        if (holder instanceof Record || (constructed && Modifier.isFinal(field.getModifiers()))) {
+            throw ElementTypes.unchangeable(field);
+        }
+        field.set(holder, value);
     }
 
     /** Calls the methods that want to know that an object came back. */

@@ -18,6 +18,9 @@ public interface StateOwners {
      */
     Object find(Class<?> type, @Nullable String key);
 
+    /** A reference to an object is written, which recovery may have to make from its key. */
+    default void referredTo(Object object) {}
+
     /**
      * Whether an object takes over what an earlier version saved of it with one that refers to it: if it has no state yet. It counts as changed then.
      */

@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding;
 
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -240,7 +239,7 @@ public final class StateReader extends ByteInput {
         byte tag = one();
         return switch (tag) {
             case Tag.NULL -> null;
-            case Tag.OBJECT -> graph.object(number());
+            case Tag.OBJECT -> graph.referred(number());
             case Tag.LATIN -> latin();
             case Tag.WIDE -> wide();
             case Tag.FALSE -> false;
@@ -289,12 +288,19 @@ public final class StateReader extends ByteInput {
         throw damaged("something else where a text should be");
     }
 
-    /** Some objects are about to be asked for their hash or order: reads all that has been made so far, unless they are values. */
-    void finishReferred(Collection<?> objects) {
-        if (!objects.stream().allMatch(Serializers::isInline)) {
-            graph.drain();
-            graph.late().fillAll();
-        }
+    /** The keys or components of what is being made are about to be used. */
+    void finishParts() {
+        graph.finishPartsOf(slot);
+    }
+
+    /** The constructor of the record that is being made has these in the place of what it was given. */
+    void copied(List<CopiedComponent> components) {
+        graph.copied(components);
+    }
+
+    /** As {@link GraphDecoding#foundEager}, of the record that is being made. */
+    boolean foundEager() {
+        return graph.foundEager(slot);
     }
 
     /** How many elements are to be expected; never many more than there are bytes. */

@@ -119,6 +119,10 @@ public sealed class StateWriter permits FieldSum {
         given = is;
     }
 
+    StateOwners owners() {
+        return classes.owners();
+    }
+
     boolean isGiven() {
         return given;
     }

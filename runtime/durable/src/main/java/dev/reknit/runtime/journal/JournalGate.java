@@ -339,6 +339,9 @@ public final class JournalGate {
         /** The body threw; the caller throws it on. The call has not happened, and nothing says that it had begun. */
         public void failed(Throwable failure) {
             leave();
+            if (owner != null) {
+                owner.forgetReferred();
+            }
             scope.failed(failure);
         }
 
@@ -389,6 +392,7 @@ public final class JournalGate {
                 }
                 hashAfter = done.after();
                 if (moment != null) {
+                    Objects.requireNonNull(owner).saveReferred();
                     position = journal.append(Objects.requireNonNull(method), moment);
                 }
                 journal.keepDone();

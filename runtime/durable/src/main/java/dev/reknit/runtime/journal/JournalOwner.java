@@ -31,6 +31,12 @@ public interface JournalOwner extends StateOwner {
     /** A journaled call returns something that cannot tell when it is changed, and may be a part of the state. */
     default void handedOut(Object result) {}
 
+    /** The entry of a call is about to be appended: other owners among its arguments have to be there when it is run again. */
+    default void saveReferred() {}
+
+    /** The call has failed, so they need not. */
+    default void forgetReferred() {}
+
     /** What takes the values that a call writes; null if they are not compared when it is run again. */
     default @Nullable WrittenHash writtenHash() {
         return null;

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -16,10 +20,45 @@ class DeclaredElementsTest {
         private @Nullable Map<Long, List<Double>> wider;
         private @Nullable Map<Integer, String> narrower;
         private @Nullable List<String> other;
+        private @Nullable Optional<Set<Long>> optional;
+        private @Nullable AtomicReference<Long> holder;
     }
 
     private static boolean convert(String field, Object collection) throws NoSuchFieldException {
-        return new ElementTypes(Fields.class.getDeclaredField(field)).convert(collection);
+        ElementTypes types = new ElementTypes(Fields.class.getDeclaredField(field));
+        assertThat(types.convert(collection)).isSameAs(collection);
+        return types.hasConverted();
+    }
+
+    private static @Nullable Object replaced(String field, Object value) throws NoSuchFieldException {
+        return new ElementTypes(Fields.class.getDeclaredField(field)).convert(value);
+    }
+
+    private record Line(List<Long> ids) {}
+
+    @Test
+    void whatCannotBeChanged_isReplaced() throws NoSuchFieldException {
+        assertThat(replaced("wider", Map.of(7, List.of(1.5f)))).isEqualTo(Map.of(7L, List.of(1.5)));
+        assertThat(replaced("optional", Optional.of(Set.of(1, 2)))).isEqualTo(Optional.of(Set.of(1L, 2L)));
+        assertThat(replaced("optional", Optional.empty())).isEqualTo(Optional.empty());
+    }
+
+    @Test
+    void atomicReference_getsTheWiderNumber() throws NoSuchFieldException {
+        AtomicReference<Object> holder = new AtomicReference<>(1);
+        assertThat(convert("holder", holder)).isTrue();
+        assertThat(holder).hasValue(1L);
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void componentOfARecord_isConvertedInPlaceOrRefused() {
+        Line line = new Line((List<Long>) (List<?>) new ArrayList<>(List.of(1)));
+        assertThat(Settling.of(Line.class).convert(line, false)).isTrue();
+        assertThat(line.ids()).containsExactly(1L);
+        assertThatThrownBy(() -> Settling.of(Line.class).convert(new Line((List<Long>) (List<?>) List.of(1)), false))
+                .isInstanceOf(StateReadException.class)
+                .hasMessageContaining("cannot be changed");
     }
 
     @Test
@@ -38,7 +77,7 @@ class DeclaredElementsTest {
         assertThatThrownBy(() -> convert("other", new ArrayList<>(List.of(1))))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContaining("has a java.lang.Integer in the collection of");
-        assertThatThrownBy(() -> convert("wider", Map.of(7, List.of())))
+        assertThatThrownBy(() -> convert("wider", Collections.unmodifiableMap(new HashMap<>(Map.of(7, List.of())))))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContaining("cannot be changed");
     }

@@ -53,8 +53,8 @@ class DurableDefectsTest {
             defect("too much of the log is pruned", "DurableStore", "pruneLog", "neededFrom", plus(60)),
             defect("replay from one record too late", "Recovery", "fill", "position", plus(2)),
             defect("replay from one record too early", "Recovery", "fill", "position", plus(-1)),
-            defect("a checkpoint says a later position", "CheckpointTask", "take", "max", plus(2)),
-            defect("no declaration after a checkpoint", "CheckpointTask", "take", "cut", SKIPPED),
+            defect("a checkpoint says a later position", "CheckpointTask", "takeChanges", "max", plus(2)),
+            defect("no declaration after a checkpoint", "CheckpointTask", "takeChanges", "cut", SKIPPED),
             defect("what was changed outside of calls is not told", "UnsavedState", "written", "add", (code, call) -> {
                 SKIPPED.write(code, call);
                 code.visitInsn(Opcodes.POP);

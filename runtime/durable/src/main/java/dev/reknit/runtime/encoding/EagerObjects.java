@@ -1,0 +1,154 @@
+package dev.reknit.runtime.encoding;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the objects of a stored graph that use their parts when they are made, and cannot be {@linkplain DeferredContents filled later}: a {@code Set.of} or
+ * {@code Map.of} whose keys are objects, and a record whose constructor copies or checks its components. For one thread.
+ */
+final class EagerObjects {
+    private static final Set<String> HASHING = Set.of(
+            "java.util.Set.of",
+            "java.util.Map.of",
+            "java.util.Collections.unmodifiableSet",
+            "java.util.Collections.unmodifiableMap");
+
+    private final StoredGraph stored;
+
+    /** As far as they were found out. */
+    private final Set<StoredClass> records = new HashSet<>();
+
+    private final BitSet all = new BitSet();
+
+    /** Of which slots it is known whether an eager object is made with theirs, and of which that is so. */
+    private final BitSet known = new BitSet();
+
+    private final BitSet leading = new BitSet();
+    private boolean searched;
+
+    EagerObjects(StoredGraph stored) {
+        this.stored = stored;
+    }
+
+    /** The graph is another. */
+    void clear() {
+        if (searched) {
+            searched = false;
+            all.clear();
+            known.clear();
+            leading.clear();
+        }
+    }
+
+    /** The records of a class are eager. */
+    void add(StoredClass record) {
+        records.add(record);
+        clear();
+    }
+
+    private boolean isAny() {
+        if (!searched) {
+            searched = true;
+            Set<StoredClass> types = new HashSet<>(records);
+            stored.classes().stream()
+                    .filter(each -> each.fields().isEmpty() && HASHING.contains(each.descriptor.name()))
+                    .forEach(types::add);
+            for (int slot = 0; !types.isEmpty() && slot < stored.slots().count(); slot++) {
+                boolean isThere = stored.slots().classes[slot] != 0;
+                if (isThere
+                        && types.contains(stored.typeOf(slot))
+                        && !parts(slot).isEmpty()) {
+                    all.set(slot);
+                }
+            }
+        }
+        return !all.isEmpty();
+    }
+
+    boolean has(int slot) {
+        return isAny() && all.get(slot);
+    }
+
+    /** The slots of the keys or components of one. */
+    List<Integer> parts(int slot) {
+        List<Integer> parts = new ArrayList<>();
+        Descriptor type = stored.typeOf(slot).descriptor;
+        ByteInput in = stored.input(slot);
+        in.at = stored.slots().starts[slot];
+        stored.scan().fields(type, in, each -> parts.add(stored.slot(each)));
+        stored.scan().keys(type, false, in, each -> parts.add(stored.slot(each)));
+        return parts;
+    }
+
+    /** Whether one would have to be made to give an object its fields and contents. */
+    boolean isNeededBy(int slot) {
+        return isAny() && refersTo(slot, this::isMadeWith);
+    }
+
+    /** Whether an object needs, for the same, one of some that are being made. */
+    boolean needsOneOf(int slot, BitSet underWay) {
+        Set<Integer> seen = new HashSet<>();
+        return refersTo(slot, start -> {
+            boolean[] found = {false};
+            IntPredicate todo = each -> stored.slots().objects[each] == null && !found[0] && !seen.contains(each);
+            if (isMadeWith(start)) {
+                FinalFields.deepestFirst(stored, start, todo, each -> found[0] |= seen.add(each) && underWay.get(each));
+            }
+            return found[0];
+        });
+    }
+
+    private boolean refersTo(int slot, IntPredicate which) {
+        boolean[] found = {false};
+        stored.scan().object(stored, slot, each -> found[0] = found[0] || which.test(stored.slot(each)));
+        return found[0];
+    }
+
+    /** Whether an object is still to be made, and an eager one with it. */
+    boolean isMadeWith(int slot) {
+        if (stored.slots().objects[slot] != null || !isAny()) {
+            return false;
+        }
+        if (!known.get(slot)) {
+            FinalFields.deepestFirst(
+                    stored, slot, each -> !known.get(each) && stored.slots().objects[each] == null, this::look);
+        }
+        return leading.get(slot);
+    }
+
+    private void look(int slot) {
+        known.set(slot);
+        if (all.get(slot)) {
+            leading.set(slot);
+        }
+        stored.scan().made(stored.typeOf(slot), stored.input(slot), each -> {
+            if (leading.get(stored.slot(each))) {
+                leading.set(slot);
+            }
+        });
+    }
+
+    /** Gives the names of the sets and maps that were made and do not find all their keys: a hash was asked of one that was not whole. */
+    void forEachBroken(BitSet constructed, Consumer<String> to) {
+        @Nullable Object[] objects = stored.slots().objects;
+        for (int slot = all.nextSetBit(0); slot >= 0; slot = all.nextSetBit(slot + 1)) {
+            Object made = constructed.get(slot) ? null : objects[slot];
+            if ((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Collection<?> has
+                    && !(made instanceof Record)) {
+                List<Integer> keys = parts(slot);
+                if (has.size() < keys.size() || !keys.stream().allMatch(each -> has.contains(objects[each]))) {
+                    to.accept(stored.typeOf(slot).descriptor.name());
+                }
+            }
+        }
+    }
+}
