@@ -184,6 +184,7 @@ final class CheckpointTask {
         changed = taken;
         settled = durable.isSettled();
         durable.triggers().taken();
+        durable.takenBackParts().checkpointTaken();
         base = mayBuildOn(durable.base(), taken);
         UnsavedState.Taken encoded = encode(taken);
         durable.referred().save(false);

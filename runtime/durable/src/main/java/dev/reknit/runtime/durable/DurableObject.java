@@ -56,6 +56,7 @@ final class DurableObject implements JournalOwner {
     private final Triggers triggers;
     private final Measures measures;
     private final Hold hold = new Hold(this);
+    private final TakenBackParts takenBackParts = new TakenBackParts(this);
     private final ReferredObjects referred = new ReferredObjects(this);
     private final boolean made;
 
@@ -367,7 +368,8 @@ final class DurableObject implements JournalOwner {
         });
     }
 
-    private boolean betweenCalls(BooleanSupplier look) {
+    /** Does something with the lock; false if calls leave no time for that. */
+    boolean betweenCalls(BooleanSupplier look) {
         try {
             if (!lock.tryLock(LONGEST_LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                 return false;
@@ -451,6 +453,10 @@ final class DurableObject implements JournalOwner {
     public void takenBack() {
         unsaved.takenBack();
         measures.changed();
+    }
+
+    TakenBackParts takenBackParts() {
+        return takenBackParts;
     }
 
     /**

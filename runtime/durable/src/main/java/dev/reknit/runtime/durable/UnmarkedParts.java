@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Collections;
@@ -76,6 +77,11 @@ final class UnmarkedParts {
     private void inHandsOfCaller(Object part) {
         TakenParts.add(part, state);
         state.durable().hold().handedOut();
+    }
+
+    /** Whether an object that bears no mark is made to be changed by several threads at a time. */
+    static boolean isForThreads(Object object) {
+        return !(object instanceof Marked) && object.getClass().getName().startsWith("java.util.concurrent.");
     }
 
     /** A call may have changed an object. */

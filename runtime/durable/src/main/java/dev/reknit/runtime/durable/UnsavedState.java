@@ -210,6 +210,11 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         unknown |= unsettled;
     }
 
+    @Override
+    public void takenBackByAnother() {
+        durable.takenBackParts().save();
+    }
+
     /** Something was taken back that the checkpoint at a position of the log has, which is no good any more. */
     void takenBack(long position) {
         outside = true;
@@ -304,16 +309,11 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             unmarked.meet(object);
         }
         if (table.isChanged(object, !opening)) {
-            doubtful |= !opening && isForThreads(object);
+            doubtful |= !opening && UnmarkedParts.isForThreads(object);
             changed(object);
         } else if (!opening && !ofJournaledCall && table.isNew(object)) {
             any = true; // No checkpoint says whether the call has changed it.
         }
-    }
-
-    /** Whether an object that bears no mark is made to be changed by several threads at a time. */
-    private static boolean isForThreads(Object object) {
-        return !(object instanceof Marked) && object.getClass().getName().startsWith("java.util.concurrent.");
     }
 
     /** Of what another durable object has, that is told: its own calls do not know of it. */
@@ -504,6 +504,12 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         return table.refer(argument);
     }
 
+    /** Writes all changes to the log, outside of calls. */
+    void logChanges() {
+        settle();
+        log(null);
+    }
+
     private void log(@Nullable UndoLog log) {
         Taken taken = takeForLog();
         long position;
@@ -538,6 +544,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
      */
     Taken takeForLog() {
         gather();
+        durable.takenBackParts().checkpointTaken();
         numberedBefore = table.last();
         Object self = Objects.requireNonNull(durable.object());
         boolean whole = since == NONE || !changed.isKnown() || !underWay.isKnown();

@@ -79,6 +79,9 @@ public final class ObjectTable extends Numbers {
          * @param part an array, a date or the like; or what may have given out all of that kind which it holds
          */
         default void handedOut(Object part) {}
+
+        /** A call on another object has taken back what it had written, and is over; may wait. */
+        default void takenBackByAnother() {}
     }
 
     /** Creates an empty one whose keeper tells nobody. */
@@ -133,6 +136,11 @@ public final class ObjectTable extends Numbers {
         protected boolean handedOut(Marked holder, @Nullable Object part) {
             listener.handedOut(part == null ? holder : part);
             return true;
+        }
+
+        @Override
+        protected void takenBack() {
+            listener.takenBackByAnother();
         }
 
         @Override

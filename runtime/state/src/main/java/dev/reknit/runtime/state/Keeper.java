@@ -5,6 +5,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -291,11 +293,13 @@ public abstract class Keeper {
         }
         try {
             List<Runnable> told = new ArrayList<>();
+            Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
             log.changedSince(from, new ChangedObjects() {
                 @Override
                 public void changed(Object object) {
                     if (isForeign(object, log)) {
                         told.add(() -> tell((Marked) object));
+                        keepers.add(of(object));
                     }
                 }
 
@@ -303,9 +307,15 @@ public abstract class Keeper {
                 public void changed(Object collection, @Nullable Object key) {
                     if (isForeign(collection, log)) {
                         told.add(() -> tell((Marked) collection, key));
+                        keepers.add(of(collection));
                     }
                 }
             });
+            for (Keeper each : keepers) {
+                if (each != null) {
+                    log.afterwards(each::takenBack);
+                }
+            }
             return told;
         } catch (VirtualMachineError exhausted) {
             committed(log, from);
@@ -370,6 +380,9 @@ public abstract class Keeper {
     protected boolean handedOut(Marked holder, @Nullable Object part) {
         return false;
     }
+
+    /** A call on another object has failed, and taken back what it had written to those of this keeper. Called when its thread has no scope open any more; must not throw. */
+    protected void takenBack() {}
 
     private static Object lock(Marked object) {
         return LOCKS[object.getClass().hashCode() & (LOCKS.length - 1)];

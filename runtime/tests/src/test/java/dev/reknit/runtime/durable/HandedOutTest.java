@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
@@ -175,6 +176,31 @@ class HandedOutTest {
         String acknowledged = shop.toString();
         before.crash(disk, NOTHING_UNSAFE_KEPT);
         over.complete(true);
+        try (World ignored = new World(disk)) {
+            assertThat(new Shop()).hasToString(acknowledged);
+        }
+    }
+
+    static final class Editor {
+        @Checkpointed
+        void pay(Order order, Runnable meanwhile) {
+            order.state("paid");
+            meanwhile.run();
+            throw new IllegalStateException("no money");
+        }
+    }
+
+    @Test
+    void changeThatAFailedCallOnAnotherObjectHasTakenBack_isGoneThoughACheckpointHasIt() {
+        World before = new World(disk);
+        Shop shop = new Shop();
+        Order order = shop.create();
+        String acknowledged = shop.toString();
+        Runnable checkpoint =
+                () -> CompletableFuture.runAsync(() -> Checkpoints.checkpoint(shop), task -> new Thread(task).start())
+                        .join();
+        assertThatThrownBy(() -> new Editor().pay(order, checkpoint)).hasMessage("no money");
+        before.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World ignored = new World(disk)) {
             assertThat(new Shop()).hasToString(acknowledged);
         }

@@ -340,6 +340,17 @@ final class JournaledCases {
             put(customers.points(name), name);
         }
 
+        @Journaled
+        @Expect({
+            "warning: @Journaled: constructs a Customers, another durable object, which may be there already, or deleted, when the call is run"
+                    + " again; let the caller construct it, or use an @Atomic method",
+            "warning: @Journaled: uses Customers.points, of another durable object, which may answer otherwise, or change twice, when"
+                    + " the call is run again; let the caller ask, and pass what it got, or change both in an @Atomic method"
+        })
+        void welcome(String name) {
+            new Customers().points.put(name, 1);
+        }
+
         private void put(int number, String text) {
             texts.put(number, text);
         }
