@@ -217,13 +217,13 @@ class IncrementsTest {
     /** The changed keys of one map are one record, however long: beyond 64 MiB no checkpoint can be written any more. */
     @Test
     void manyChangedKeysWithLongValues_canBeSaved() {
-        World before = new World(disk);
-        Shelf shelf = new Shelf("s");
-        shelf.within(() -> fillLong(shelf, "a"));
-        Checkpoints.checkpoint(shelf);
-        shelf.within(() -> fillLong(shelf, "b"));
-        Checkpoints.checkpoint(shelf);
-        before.vanish();
+        try (World ignored = new World(disk)) {
+            Shelf shelf = new Shelf("s");
+            shelf.within(() -> fillLong(shelf, "a"));
+            Checkpoints.checkpoint(shelf);
+            shelf.within(() -> fillLong(shelf, "b"));
+            Checkpoints.checkpoint(shelf);
+        }
     }
 
     private static void fillLong(Shelf shelf, String with) {
