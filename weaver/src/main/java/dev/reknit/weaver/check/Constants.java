@@ -42,7 +42,7 @@ final class Constants {
         boolean isEnum = (type.access() & Opcodes.ACC_ENUM) != 0;
         String constant = type.fields().stream()
                 .filter(each ->
-                        each.isStatic() && isFinal(each) && each.descriptor().equals("L" + type.name() + ";"))
+                        each.isStatic() && each.isFinal() && each.descriptor().equals("L" + type.name() + ";"))
                 .map(each -> type.binaryName() + "." + each.name())
                 .findFirst()
                 .orElse(null);
@@ -52,7 +52,7 @@ final class Constants {
                 || DurableCheck.isDurable(new Subject(type, null, null, durable.annotation(), durable.index()))) {
             return;
         }
-        if (!isEnum && !type.fields().stream().filter(State::has).allMatch(Constants::isFinal)) {
+        if (!isEnum && !type.fields().stream().filter(State::has).allMatch(FieldModel::isFinal)) {
             problems.warning(
                     durable,
                     "may refer to " + constant
@@ -65,10 +65,6 @@ final class Constants {
                             + String.join(", ", changing)
                             + " are neither saved nor taken back; keep that in the durable object, or mark it @Ephemeral");
         }
-    }
-
-    private static boolean isFinal(FieldModel field) {
-        return (field.access() & Opcodes.ACC_FINAL) != 0;
     }
 
     private boolean findChanging() {
