@@ -6,10 +6,20 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Objects that were referred to and are to be written, first come, first served. */
+/**
+ * Objects that were referred to and are to be written, first come, first served. They are kept in pages: one array for millions would be copied as it
+ * grows, and be old for the collector from its birth, which then has work with each reference that is put into it.
+ */
 final class ObjectQueue {
-    private @Nullable Object[] objects = new @Nullable Object[16];
-    private long[] numbers = new long[16];
+    private static final int PAGE_BITS = 12;
+    private static final int PAGE = 1 << PAGE_BITS;
+
+    /** The first page begins so small, and is doubled. */
+    private static final int FEWEST = 16;
+
+    private final NumberQueue numbers = new NumberQueue();
+    private @Nullable Object[][] objects = {new @Nullable Object[FEWEST]};
+    private int capacity = FEWEST;
     private int first;
     private int end;
 
@@ -22,24 +32,27 @@ final class ObjectQueue {
     }
 
     void add(Object object, long number) {
-        if (end == objects.length) {
-            makeRoom();
+        int at = end;
+        if (at == capacity) {
+            grow();
         }
-        objects[end] = object;
-        numbers[end++] = number;
+        objects[page(at)][place(at)] = object;
+        numbers.add(number);
+        end = at + 1;
     }
 
-    private void makeRoom() {
-        if (first > end / 2 && !keeps) {
-            System.arraycopy(objects, first, objects, 0, end - first);
-            System.arraycopy(numbers, first, numbers, 0, end - first);
-            Arrays.fill(objects, end - first, end, null);
-            end -= first;
-            first = 0;
-        } else {
-            objects = Arrays.copyOf(objects, end * 2);
-            numbers = Arrays.copyOf(numbers, end * 2);
+    private void grow() {
+        int page = page(capacity);
+        if (page == 0) {
+            objects[0] = Arrays.copyOf(objects[0], capacity * 2);
+            capacity *= 2;
+            return;
         }
+        if (page == objects.length) {
+            objects = Arrays.copyOf(objects, page * 2);
+        }
+        objects[page] = new @Nullable Object[PAGE];
+        capacity = Math.addExact(capacity, PAGE);
     }
 
     boolean isEmpty() {
@@ -48,17 +61,23 @@ final class ObjectQueue {
 
     /** The number of what {@link #take} gives next. */
     long number() {
-        return numbers[first];
+        return numbers.peek();
+    }
+
+    /** What {@link #take} gives next. */
+    Object peek() {
+        return at(first);
     }
 
     Object take() {
-        Object taken = Objects.requireNonNull(objects[first]);
+        Object taken = peek();
+        numbers.drop();
         if (keeps) {
             first++;
             return taken;
         }
-        objects[first++] = null;
-        if (first == end) {
+        objects[page(first)][place(first)] = null;
+        if (++first == end) {
             first = 0;
             end = 0;
         }
@@ -69,8 +88,8 @@ final class ObjectQueue {
     List<Object> all() {
         return new AbstractList<>() {
             @Override
-            public Object get(int at) {
-                return Objects.requireNonNull(objects[at]);
+            public Object get(int index) {
+                return at(index);
             }
 
             @Override
@@ -80,9 +99,22 @@ final class ObjectQueue {
         };
     }
 
+    /** Takes all. */
     void clear() {
-        Arrays.fill(objects, first, end, null);
-        first = 0;
-        end = 0;
+        while (!isEmpty()) {
+            Object unused = take();
+        }
+    }
+
+    private Object at(int index) {
+        return Objects.requireNonNull(objects[page(index)][place(index)]);
+    }
+
+    private static int page(int index) {
+        return index >>> PAGE_BITS;
+    }
+
+    private static int place(int index) {
+        return index & (PAGE - 1);
     }
 }

@@ -197,26 +197,29 @@ public sealed class StateWriter permits FieldSum {
         return place + 1;
     }
 
+    @SuppressWarnings("deprecation") // It copies the lower byte of each character, which is all there is.
     void putText(String text) {
+        if (!isLatin(text)) {
+            putWide(text);
+            return;
+        }
         int length = text.length();
         ensure(length + MOST_NUMBER_BYTES + 1);
-        int start = at;
-        bytes[at++] = Tag.LATIN;
-        putNumber(length);
         byte[] to = bytes;
-        int place = at;
-        int all = 0;
-        for (int i = 0; i < length; i++) {
-            char each = text.charAt(i);
-            all |= each;
-            to[place + i] = (byte) each;
+        to[at] = Tag.LATIN;
+        int place = write(length, to, at + 1);
+        text.getBytes(0, length, to, place);
+        at = place + length;
+    }
+
+    /** For a text that has one byte for each character, the compiler leaves nothing of the loop. */
+    private static boolean isLatin(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                return false;
+            }
         }
-        if (all <= 0xff) {
-            at = place + length;
-        } else {
-            at = start;
-            putWide(text);
-        }
+        return true;
     }
 
     private void putWide(String text) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * what was written earlier: nobody has to wait for all of that at the end, nor do those who append to the log meanwhile.
  */
 final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
-    private static final int BLOCK = 1 << 20;
+    /** With the record that fills it, a block mostly fits in a buffer of 1 MiB. */
+    private static final int BLOCK = 3 << 18;
 
     /** With so many bytes, a force takes far longer than what each one costs. */
     private static final int FORCED = 8 << 20;
