@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done with the objects of a class when they have all that was saved: their collections are held against the types that fields declare for
- * the elements, which may have changed since, and their methods with {@link AfterRecovery} are called.
+ * What is done with the objects of a class when they have all that was saved: their collections and generic objects are held against the type
+ * arguments that fields declare, which may have changed since, and their methods with {@link AfterRecovery} are called.
  */
 public final class Settling {
     private static final ClassValue<Settling> ALL = new ClassValue<>() {
@@ -26,22 +26,20 @@ public final class Settling {
     };
 
     private final List<Field> collections = new ArrayList<>();
+    private final List<TypeArguments> generic;
     private final List<Field> numbers = new ArrayList<>();
     private final List<Method> methods = new ArrayList<>();
 
     private Settling(Class<?> type) {
-        for (Class<?> each = type;
-                each != null && (each.isRecord() || Saveable.class.isAssignableFrom(each));
-                each = each.getSuperclass()) {
+        generic = TypeArguments.of(type);
+        for (Class<?> each = type; hasSavedFields(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
                 if (isUnsavedNumber(field)) {
                     field.setAccessible(true);
                     numbers.add(field);
                 }
-                if (!Modifier.isStatic(field.getModifiers())
-                        && !Modifier.isTransient(field.getModifiers())
-                        && !field.isAnnotationPresent(Ephemeral.class)
+                if (isSaved(field)
                         && field.getGenericType() instanceof ParameterizedType
                         && ElementTypes.hasElements(field.getType())) {
                     field.setAccessible(true);
@@ -55,6 +53,15 @@ public final class Settling {
                 }
             }
         }
+    }
+
+    static boolean hasSavedFields(@Nullable Class<?> type) {
+        return type != null && (type.isRecord() || Saveable.class.isAssignableFrom(type));
+    }
+
+    static boolean isSaved(Field field) {
+        return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                && !field.isAnnotationPresent(Ephemeral.class);
     }
 
     private static boolean isUnsavedNumber(Field field) {
@@ -105,8 +112,8 @@ public final class Settling {
      */
     boolean convert(Object object, boolean constructed) {
         boolean converted = false;
-        for (Field each : collections) {
-            try {
+        try {
+            for (Field each : collections) {
                 ElementTypes types = new ElementTypes(each);
                 Object before = each.get(object);
                 Object now = types.convert(before);
@@ -114,9 +121,12 @@ public final class Settling {
                     replace(each, object, now, constructed);
                 }
                 converted |= types.hasConverted();
-            } catch (IllegalAccessException impossible) {
-                throw new AssertionError(impossible);
             }
+            for (TypeArguments each : generic) {
+                each.check(object);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
         }
         return converted;
     }

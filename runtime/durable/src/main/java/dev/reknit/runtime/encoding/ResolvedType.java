@@ -1,0 +1,84 @@
+package dev.reknit.runtime.encoding;
+
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A declared type whose variables are replaced by what they stand for.
+ *
+ * @param arguments of an array, the type of its elements
+ */
+record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
+    private static final ResolvedType ANY = new ResolvedType(Object.class, List.of());
+
+    /** Variables that are not bound stand for anything. */
+    static ResolvedType of(Type type, Map<Type, ResolvedType> bound) {
+        if (type instanceof Class<?> raw) {
+            return new ResolvedType(raw, List.of());
+        } else if (type instanceof ParameterizedType generic) {
+            return new ResolvedType(
+                    (Class<?>) generic.getRawType(),
+                    Arrays.stream(generic.getActualTypeArguments())
+                            .map(each -> of(each, bound))
+                            .toList());
+        } else if (type instanceof GenericArrayType array) {
+            return new ResolvedType(Object[].class, List.of(of(array.getGenericComponentType(), bound)));
+        } else if (type instanceof WildcardType wildcard) {
+            return of(wildcard.getUpperBounds()[0], bound);
+        }
+        return bound.getOrDefault(type, ANY);
+    }
+
+    /** What the variables of a subtype and of its superclasses stand for in an object that is declared with this type. */
+    Map<Type, ResolvedType> variablesOf(Class<?> subtype) {
+        Map<Type, ResolvedType> bound = new HashMap<>();
+        try {
+            bindDown(subtype, bound);
+            for (Class<?> each = subtype; each != null; each = each.getSuperclass()) {
+                if (each.getGenericSuperclass() instanceof ParameterizedType above) {
+                    of(above, bound).bindOwn(bound);
+                }
+            }
+        } catch (TypeNotPresentException missing) {
+            return Map.of(); // A class works without those that only its supertypes' arguments name.
+        }
+        return bound;
+    }
+
+    private void bindOwn(Map<Type, ResolvedType> bound) {
+        TypeVariable<?>[] variables = raw.getTypeParameters();
+        for (int i = 0; i < variables.length && i < arguments.size(); i++) {
+            bound.put(variables[i], arguments.get(i));
+        }
+    }
+
+    /** Follows the variables that each class passes on to its supertypes, from this type down to the subtype. */
+    private void bindDown(Class<?> subtype, Map<Type, ResolvedType> bound) {
+        if (subtype == raw) {
+            bindOwn(bound);
+            return;
+        }
+        List<Type> supertypes = new ArrayList<>(Arrays.asList(subtype.getGenericInterfaces()));
+        supertypes.add(subtype.getGenericSuperclass());
+        for (Type each : supertypes) {
+            if (each instanceof ParameterizedType generic
+                    && generic.getRawType() instanceof Class<?> above
+                    && raw.isAssignableFrom(above)) {
+                bindDown(above, bound);
+                Type[] passed = generic.getActualTypeArguments();
+                for (int i = 0; i < passed.length; i++) {
+                    bound.put(passed[i], of(above.getTypeParameters()[i], bound));
+                }
+                return;
+            }
+        }
+    }
+}
