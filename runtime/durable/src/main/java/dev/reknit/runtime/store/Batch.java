@@ -4,6 +4,7 @@ import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /** Records that go to the disk together, as the bytes that they will be there. Not safe for use by several threads. */
 final class Batch {
@@ -31,11 +32,23 @@ final class Batch {
      * @param keptBytes a buffer that has grown to more than double of this, which one may that holds a little more, is let go
      */
     Batch(int salt, boolean encrypted, int maxRecordBytes, int keptBytes) {
+        this(salt, encrypted, maxRecordBytes, keptBytes, null);
+    }
+
+    /** The same with a buffer that another one has {@linkplain #release released}, unless that is null. */
+    Batch(int salt, boolean encrypted, int maxRecordBytes, int keptBytes, @Nullable ByteBuffer used) {
         this.salt = salt;
         this.encrypted = encrypted;
         this.maxRecordBytes = maxRecordBytes;
         this.keptBytes = Math.max(2 * keptBytes, INITIAL_BYTES);
-        this.buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
+        this.buffer = used == null ? ByteBuffer.allocateDirect(INITIAL_BYTES) : used.clear();
+    }
+
+    /** Gives its buffer away; it is not to be used any more. */
+    ByteBuffer release() {
+        ByteBuffer released = buffer;
+        buffer = ByteBuffer.allocate(0);
+        return released;
     }
 
     /** Empties it; the next record to be added has this number, and all before it are safe when this is written. */

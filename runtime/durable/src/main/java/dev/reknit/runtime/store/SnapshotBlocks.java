@@ -39,8 +39,8 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
         cipher = form.secrets().cipher(header);
         packer = form.compression() ? new Packer() : null;
         int salt = Frame.salt(header.id());
-        filling = new Batch(salt, cipher != null, Contents.MOST_BYTES, BLOCK * 2);
-        other = new Batch(salt, cipher != null, Contents.MOST_BYTES, BLOCK * 2);
+        filling = new Batch(salt, cipher != null, Contents.MOST_BYTES, BLOCK * 2, SpareBuffers.take());
+        other = new Batch(salt, cipher != null, Contents.MOST_BYTES, BLOCK * 2, SpareBuffers.take());
         filling.begin(1);
     }
 
@@ -135,6 +135,8 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
             throw new UncheckedIOException(e);
         }
         awaitForce();
+        SpareBuffers.give(filling.release());
+        SpareBuffers.give(other.release());
         return end + length;
     }
 
