@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The buffers of the last snapshot, for the next one. Memory outside of the heap is given back only by the collector, so without these each snapshot
- * would take new pages, which costs more than to write a small one. Safe for use by several threads.
+ * would leave up to 4 MiB behind. Safe for use by several threads.
  */
 final class SpareBuffers {
     private static final int MOST_BYTES = 2 << 20;
