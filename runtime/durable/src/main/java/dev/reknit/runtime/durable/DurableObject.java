@@ -5,8 +5,10 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.WrittenHash;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.Answer;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
@@ -55,6 +57,7 @@ final class DurableObject implements JournalOwner {
     private final StateTypes types;
     private final Triggers triggers;
     private final Measures measures;
+    private final EarlyReads earlyReads;
     private final Hold hold = new Hold(this);
     private final TakenBackParts takenBackParts = new TakenBackParts(this);
     private final ReferredObjects referred = new ReferredObjects(this);
@@ -134,6 +137,7 @@ final class DurableObject implements JournalOwner {
         this.identity = identity;
         this.store = store;
         this.measures = new Measures(store.meters());
+        this.earlyReads = new EarlyReads(this, store.store());
         this.journal = new Journal(store.store(), store.index(), identity.name(), identity.key(), type.methods());
         this.types = known != null
                 ? known
@@ -216,6 +220,7 @@ final class DurableObject implements JournalOwner {
             unsettled.incrementAndGet();
         }
         if (unsaved.committed(log, from)) {
+            earlyReads.changed();
             if (unsaved.isOnlyHere()) {
                 measures.changed();
             } else {
@@ -228,6 +233,20 @@ final class DurableObject implements JournalOwner {
                 store.tellLate(this);
             }
         }
+    }
+
+    @Override
+    public void willAwait(long position) {
+        earlyReads.willAwait(position);
+    }
+
+    @Override
+    public void leaving(Answer answer, @Nullable Site site) {
+        earlyReads.leaving(answer, site);
+    }
+
+    EarlyReads earlyReads() {
+        return earlyReads;
     }
 
     // ---- replicas

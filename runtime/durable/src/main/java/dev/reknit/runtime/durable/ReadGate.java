@@ -72,8 +72,9 @@ public final class ReadGate {
         return gate != null;
     }
 
-    /** Whether a method has to leave its call to {@link #read}. */
+    /** Whether a method has to leave its call to {@link #read}. Tells of one that reads {@linkplain EarlyReads early}. */
     public boolean hasToAsk(Object self) {
+        EarlyReads.reading(self);
         return replicated && isCalledFromOutside(self);
     }
 

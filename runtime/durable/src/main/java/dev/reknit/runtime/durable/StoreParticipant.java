@@ -97,6 +97,9 @@ final class StoreParticipant implements Participant {
         prepared.forEach(each -> others.add(each.name()));
         write(unit, Kind.DECIDED, others);
         keep();
+        for (Change each : changes) {
+            each.durable.willAwait(position);
+        }
     }
 
     private void write(AtomicUnit unit, Kind kind, List<String> stores) {

@@ -64,13 +64,8 @@ final class ObjectQueue {
         return numbers.peek();
     }
 
-    /** What {@link #take} gives next. */
-    Object peek() {
-        return at(first);
-    }
-
     Object take() {
-        Object taken = peek();
+        Object taken = at(first);
         numbers.drop();
         if (keeps) {
             first++;

@@ -392,13 +392,22 @@ public final class JournalGate {
                 }
                 hashAfter = done.after();
                 if (moment != null) {
-                    Objects.requireNonNull(owner).saveReferred();
-                    position = journal.append(Objects.requireNonNull(method), moment);
+                    append(journal, moment);
                 }
                 journal.keepDone();
             } catch (Throwable unwritten) {
                 scope.failed(unwritten);
                 throw unwritten;
+            }
+        }
+
+        private void append(Journal journal, RecordedInputs inputs) {
+            JournalOwner object = Objects.requireNonNull(owner);
+            JournaledMethod called = Objects.requireNonNull(method);
+            object.saveReferred();
+            position = journal.append(called, inputs);
+            if (called.durability() != Durability.ASYNC) {
+                object.willAwait(position);
             }
         }
 

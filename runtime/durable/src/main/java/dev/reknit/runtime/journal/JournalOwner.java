@@ -37,6 +37,9 @@ public interface JournalOwner extends StateOwner {
     /** The call has failed, so they need not. */
     default void forgetReferred() {}
 
+    /** A record of the object was appended, and who holds its lock will give that up before it waits until the record is safe. */
+    default void willAwait(long position) {}
+
     /** What takes the values that a call writes; null if they are not compared when it is run again. */
     default @Nullable WrittenHash writtenHash() {
         return null;

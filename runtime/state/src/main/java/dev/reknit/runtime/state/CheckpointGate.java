@@ -71,6 +71,7 @@ public final class CheckpointGate {
                 FailureMatcher.any(),
                 (self, result) -> false,
                 withArguments,
+                Answer.JOURNALED,
                 Long.MAX_VALUE,
                 new CaptureLayouts(lookup)));
         return gate;

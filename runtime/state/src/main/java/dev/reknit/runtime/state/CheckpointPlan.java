@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param restoring which failures restore
  * @param rejects which results do
  * @param arguments whether the arguments are restored as well
+ * @param answer of a call that returns
  * @param lockNanos how long an atomic method waits for the lock of an object
  */
 record CheckpointPlan(
@@ -30,6 +31,7 @@ record CheckpointPlan(
         FailureMatcher restoring,
         ResultTest rejects,
         boolean arguments,
+        Answer answer,
         long lockNanos,
         CaptureLayouts layouts) {
     /**
@@ -47,6 +49,7 @@ record CheckpointPlan(
                     FailureMatcher.any(),
                     rejects(method),
                     atomic.arguments(),
+                    Answer.SAFE,
                     Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
                     new CaptureLayouts(lookup));
         }
@@ -66,8 +69,16 @@ record CheckpointPlan(
                 journaled ? FailureMatcher.any() : new FailureMatcher(checkpointed.restoreOn(), checkpointed.skipOn()),
                 rejects(method),
                 checkpointed.arguments(),
+                journaled ? Answer.JOURNALED : answer(method),
                 Long.MAX_VALUE,
                 new CaptureLayouts(lookup));
+    }
+
+    private static Answer answer(GuardedMethod method) {
+        if (method.isOfMethod(Checkpointed.class)) {
+            return Answer.SAFE;
+        }
+        return method.method().getReturnType() == void.class ? Answer.VOID : Answer.VALUE;
     }
 
     private static ResultTest rejects(GuardedMethod method) {

@@ -31,6 +31,13 @@ public interface CommitListener {
      */
     default void entering(Site site) {}
 
+    /**
+     * A call that is within no other on the object, or an atomic unit, has ended and is about to give up the object's lock. Must not wait.
+     *
+     * @param site the method that was called; null for a unit
+     */
+    default void leaving(Answer answer, @Nullable Site site) {}
+
     /** Whether other machines have the object, too, so that nobody may wait for its calls within a scope on it. */
     default boolean isReplicated() {
         return false;

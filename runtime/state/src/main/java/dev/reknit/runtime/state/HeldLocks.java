@@ -183,6 +183,7 @@ public abstract class HeldLocks {
     /** The outermost call has ended. */
     final void release() {
         for (int i = locks.size() - 1; i >= 0; i--) {
+            locks.get(i).leaving(Answer.SAFE, null);
             locks.get(i).leave(0);
         }
         locks.clear();

@@ -110,6 +110,18 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    /** As {@link CommitListener#leaving}. Does not throw, since the lock has to be given up in any case. */
+    void leaving(Answer answer, @Nullable Site site) {
+        CommitListener listener = changes;
+        try {
+            if (listener != null && isHeldByCurrentThread()) {
+                listener.leaving(answer, site);
+            }
+        } catch (VirtualMachineError exhausted) {
+            // The call does not wait for those before it.
+        }
+    }
+
     private static void noteFor(CommitListener listener, UndoLog log) {
         try {
             log.afterwards(listener::settled);

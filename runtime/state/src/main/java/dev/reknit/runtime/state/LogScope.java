@@ -419,6 +419,10 @@ final class LogScope extends Scope {
                 Keeper.committed(log, 0);
             }
         }
+        if (held != null && heldBefore == 0 && held.listener() != null && log.unit() == null) {
+            CheckpointPlan called = Objects.requireNonNull(plan);
+            held.leaving(undone ? Answer.SAFE : called.answer(), called.site());
+        }
         if (depth > 0 && !undone) {
             handOver();
         }

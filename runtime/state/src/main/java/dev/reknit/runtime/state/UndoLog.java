@@ -401,14 +401,18 @@ public final class UndoLog extends EntryStack {
         afterwards.add(task);
     }
 
-    /** No scope is open any more. */
+    /** As {@link #afterwards}, for this thread, whose last scope may have been closed a moment ago. */
+    public static void afterScopes(Runnable task) {
+        ofThread().afterwards(task);
+    }
+
+    /** No scope is open any more. The end of a unit, which is one of the tasks, may add others. */
     void ended() {
-        if (afterwards.isEmpty()) {
-            return;
+        while (!afterwards.isEmpty()) {
+            List<Runnable> tasks = List.copyOf(afterwards);
+            afterwards.clear();
+            tasks.forEach(Runnable::run);
         }
-        List<Runnable> tasks = List.copyOf(afterwards);
-        afterwards.clear();
-        tasks.forEach(Runnable::run);
     }
 
     /** Whether a scope with this number is open around the innermost one. */

@@ -7,6 +7,7 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.OneByOne;
+import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.RecordedEvents;
@@ -36,7 +37,7 @@ final class World implements AutoCloseable {
         return OneByOne.open(folder, FolderStoreSettings.DEFAULTS.withLog(LOG));
     }
 
-    World(FolderStore store) {
+    World(Store store) {
         this(store, new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null));
     }
 
@@ -44,7 +45,7 @@ final class World implements AutoCloseable {
         this(store, new Environment(time, time, null));
     }
 
-    private World(FolderStore store, Environment environment) {
+    private World(Store store, Environment environment) {
         this.environment = environment;
         environment.add(events);
         binding = environment.bind();

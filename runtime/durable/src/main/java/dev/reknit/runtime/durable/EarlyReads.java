@@ -1,0 +1,109 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.Answer;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call gives up the lock of its object before its entry is safe, so that the next ones share the sync. Meanwhile others can read what a crash would take
+ * back. Calls whose {@linkplain Answer answer} has to be safe wait for that entry. Other reads do not, or each would take a sync while somebody writes: the
+ * log tells of the first.
+ */
+final class EarlyReads {
+    private final DurableObject durable;
+    private final Store store;
+    private final Runnable await = this::await;
+
+    /** The position of the last record that its caller waits for; 0 if there was none. Written with the lock held. */
+    private final AtomicLong awaited = new AtomicLong();
+
+    /** Whether who holds the lock has appended that record. */
+    private boolean holderAwaits;
+
+    private boolean holderChanged;
+
+    /** Not volatile: the store tells once, however many ask it to. */
+    private boolean told;
+
+    EarlyReads(DurableObject durable, Store store) {
+        this.durable = durable;
+        this.store = store;
+    }
+
+    /** Who holds the lock has appended a record, and will wait for it without the lock. */
+    void willAwait(long position) {
+        awaited.setRelease(position);
+        holderAwaits = true;
+    }
+
+    /** Who holds the lock has changed the object. */
+    void changed() {
+        holderChanged = true;
+    }
+
+    /** As {@link dev.reknit.runtime.state.CommitListener#leaving}. */
+    void leaving(Answer answer, @Nullable Site site) {
+        boolean asks = !holderAwaits && answer != Answer.JOURNALED && !(answer == Answer.VOID && holderChanged);
+        holderAwaits = false;
+        holderChanged = false;
+        if (asks && answer == Answer.SAFE && isAhead()) {
+            UndoLog.afterScopes(await);
+        } else if (asks && !told && isAhead()) {
+            UndoLog.afterScopes(() -> tell(site));
+        }
+    }
+
+    /** A method that takes no lock is about to read an object. */
+    static void reading(Object self) {
+        InstanceLock lock = InstanceLock.of(self);
+        if (lock.listener() instanceof DurableObject durable) {
+            EarlyReads reads = durable.earlyReads();
+            // While a call goes on, it may be a part of that, also on another thread as in a parallel stream.
+            if (!reads.told && reads.isAhead() && !lock.isLocked()) {
+                reads.tell(reader());
+            }
+        }
+    }
+
+    /** A store that has ended has told so itself, and its objects may still be read. */
+    private boolean isAhead() {
+        long position = awaited.getAcquire();
+        return position != 0 && position > store.durable() && store.failure() == null;
+    }
+
+    private void await() {
+        long position = awaited.getAcquire();
+        try {
+            store.awaitDurable(position);
+        } catch (StoreException unsafe) {
+            boolean unused = awaited.compareAndSet(position, 0); // Its caller is told; nobody else waits in vain.
+        }
+    }
+
+    private void tell(@Nullable Site reader) {
+        told = true;
+        if (durable.store().isFirst("early reads of " + durable.identity().name())) {
+            durable.store()
+                    .notice((reader == null ? "A method" : reader) + " has read " + durable
+                            + " before a call of another thread was safe, so a crash can take back what it saw. Where"
+                            + " that matters, annotate the methods that read with @Checkpointed: they wait then");
+        }
+    }
+
+    /** The method that has called its gate. */
+    private static @Nullable Site reader() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.filter(each -> each.getDeclaringClass() != EarlyReads.class
+                                && each.getDeclaringClass() != ReadGate.class)
+                        .findFirst())
+                .map(each -> new Site(
+                        each.getDeclaringClass(), each.getMethodName().replace(GuardedMethod.BODY_PREFIX, "") + "()"))
+                .orElse(null);
+    }
+}
