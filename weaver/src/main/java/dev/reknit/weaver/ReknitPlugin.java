@@ -8,6 +8,7 @@ import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.rewrite.ClassRewriter;
 import dev.reknit.weaver.select.ClassPlan;
+import dev.reknit.weaver.track.HelperRewriter;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingRewriter;
 import java.io.IOException;
@@ -143,7 +144,10 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         if (error != null) {
             throw new IllegalStateException(error);
         }
-        return nest == null && plan.isEmpty() ? builder : builder.visit(new Rewrite(classFile, plan, nest, index));
+        boolean isHelper = weaver.isHelper(model, nest);
+        return nest == null && plan.isEmpty() && !isHelper
+                ? builder
+                : builder.visit(new Rewrite(classFile, plan, nest, isHelper, index));
     }
 
     private static byte @Nullable [] read(ClassFileLocator classFiles, String name) {
@@ -171,7 +175,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     /** Puts the rewriter into Byte Buddy's chain of visitors. */
     @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
     private record Rewrite(
-            byte[] classFile, ClassPlan plan, @Nullable TrackedNest nest, ClassIndex index)
+            byte[] classFile, ClassPlan plan, @Nullable TrackedNest nest, boolean isHelper, ClassIndex index)
             implements AsmVisitorWrapper {
         @Override
         public int mergeWriter(int flags) {
@@ -193,7 +197,11 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
                 MethodList<?> methods,
                 int writerFlags,
                 int readerFlags) {
-            ClassRewriter rewriter = new ClassRewriter(next, plan, index);
+            ClassVisitor last = isHelper ? new HelperRewriter(next) : next;
+            if (nest == null && plan.isEmpty()) {
+                return last;
+            }
+            ClassRewriter rewriter = new ClassRewriter(last, plan, index);
             rewriter.takeMonitorsAs(OpenedClassReader.of(classFile));
             return nest == null
                     ? rewriter

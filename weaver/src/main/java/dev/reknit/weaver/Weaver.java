@@ -17,6 +17,7 @@ import dev.reknit.weaver.select.PolicyAnnotation;
 import dev.reknit.weaver.select.Rules;
 import dev.reknit.weaver.select.Selection;
 import dev.reknit.weaver.track.FrontFields;
+import dev.reknit.weaver.track.HelperRewriter;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingDecisions;
@@ -96,7 +97,12 @@ public final class Weaver {
      * @param name the internal name
      */
     public boolean letPass(String name) {
-        return ownership == null || ownership.letPass(name);
+        return ownership == null || (ownership.letPass(name) && !ownership.isHelper(name));
+    }
+
+    /** Whether a class has to be given to a {@link HelperRewriter} at last. Where objects are saved, all code asks the journal anyway. */
+    boolean isHelper(ClassModel type, @Nullable TrackedNest nest) {
+        return ownership != null && (nest == null || nest.saved().isEmpty()) && ownership.isHelper(type.name());
     }
 
     /** A look at classes that are all known before the first is woven; null if this weaver tracks none. */
@@ -129,6 +135,9 @@ public final class Weaver {
         TrackedNest nest = nest(type, classFile, index);
         ClassPlan possible = possible(plan, nest);
         byte[] woven = rewrite(classFile, type, possible, nest, index);
+        if (isHelper(type, nest)) {
+            woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
+        }
         return new Weaving(woven, false, report(possible, classFile, nest, index));
     }
 
@@ -136,6 +145,9 @@ public final class Weaver {
         ClassReport report = Reports.of(plan, configured, ownership, nest, index);
         List<Problem> problems = new ArrayList<>(report.problems());
         problems.addAll(outdated(plan, classFile, nest, index));
+        if (plan.durable() != null && ownership != null) {
+            problems.addAll(ownership.recordHelpers(plan.type(), classFile, new NestPlans(this, rules, index)));
+        }
         return report.withProblems(problems);
     }
 

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,8 @@ final class Constants {
         List<String> writers = new ArrayList<>(List.of(durable.type().name(), host));
         durable.index().find(host).ifPresent(each -> writers.addAll(each.nest().members()));
         for (String each : Set.copyOf(writers)) {
-            Surroundings.read(durable, each, method -> new Writes(each.equals(type.name()) && method.startsWith("<")));
+            CodeUses.read(
+                    durable.index(), each, method -> new Writes(each.equals(type.name()) && method.startsWith("<")));
         }
         return !changing.isEmpty();
     }

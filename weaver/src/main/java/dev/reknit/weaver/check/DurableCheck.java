@@ -45,6 +45,7 @@ final class DurableCheck {
         checkSources();
         checkConstructors();
         new GivenObjects(at, problems).check();
+        BoundFields.check(at, problems);
         Constants.check(at, problems);
     }
 

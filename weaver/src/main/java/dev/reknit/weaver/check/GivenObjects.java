@@ -26,7 +26,7 @@ final class GivenObjects {
             if (State.has(each)
                     && each.annotation(KEY).isEmpty()
                     && isGiven(each)
-                    && mayChange(Type.getType(each.descriptor()), each.isFinal())) {
+                    && mayChange(at, Type.getType(each.descriptor()), each.isFinal())) {
                 problems.warning(
                         at,
                         "keeps in " + each.name()
@@ -49,7 +49,7 @@ final class GivenObjects {
     }
 
     /** Not of the platform, no value, and not durable by itself. */
-    private boolean mayChange(Type type, boolean isHeldForEver) {
+    static boolean mayChange(Subject at, Type type, boolean isHeldForEver) {
         if (type.getSort() != Type.OBJECT || type.getInternalName().startsWith("java/")) {
             return false;
         }

@@ -43,6 +43,7 @@ final class JournaledCheck implements Check {
         checkArguments(subject, method, problems);
         checkSources(subject, method, problems);
         Surroundings.check(subject, problems);
+        StaticInputs.check(subject, problems);
         HashOrder.check(subject, problems);
         SaltedOrder.check(subject, problems);
         if (subject.index()

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.weaver.model.CodeUses;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -31,8 +32,8 @@ final class SaltedOrder {
     static void check(Subject subject, Problems problems) {
         SaltedOrder order = new SaltedOrder(subject);
         Surroundings.methods(subject)
-                .forEach((type, members) -> Surroundings.read(
-                        subject, type, member -> members.contains(member) ? order.new Iterations() : null));
+                .forEach((type, members) -> CodeUses.read(
+                        subject.index(), type, member -> members.contains(member) ? order.new Iterations() : null));
         if (!order.found.isEmpty()) {
             problems.warning(
                     subject,
@@ -55,7 +56,7 @@ final class SaltedOrder {
     private Set<String> saltedFields(String type) {
         return saltedFields.computeIfAbsent(type, any -> {
             Set<String> fields = new HashSet<>();
-            Surroundings.read(subject, type, member -> new Assignments(fields));
+            CodeUses.read(subject.index(), type, member -> new Assignments(fields));
             return fields;
         });
     }

@@ -1,30 +1,22 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import net.bytebuddy.jar.asm.ClassReader;
-import net.bytebuddy.jar.asm.ClassVisitor;
-import net.bytebuddy.jar.asm.Handle;
-import net.bytebuddy.jar.asm.MethodVisitor;
-import net.bytebuddy.jar.asm.Opcodes;
-import net.bytebuddy.utility.OpenedClassReader;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What a journaled method uses that is neither an argument nor the object's state, and so may be another when the call is run again: static
- * fields that are not final, other durable objects, and notifications. Goes through the method and what it calls in its own class and nest, lambdas included; what other
- * classes do is not looked at.
+ * What a journaled method uses that is neither an argument nor the object's state: other durable objects, and notifications. Goes through the method and
+ * what it calls in its own class and nest, lambdas included; {@link StaticInputs} looks further.
  */
 final class Surroundings {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
@@ -32,17 +24,10 @@ final class Surroundings {
     private static final PlatformCalls NOBODY = (owner, name, descriptor) -> {};
 
     private final Subject subject;
-    private final Map<String, Map<String, Set<Use>>> classes = new HashMap<>();
+    private final CodeUses code;
     private final Queue<Use> ahead = new ArrayDeque<>();
     private final Set<Use> seen = new HashSet<>();
     private final Set<String> found = new LinkedHashSet<>();
-
-    /** A field or method that code names. */
-    private record Use(boolean isField, String owner, String name, String descriptor) {
-        String member() {
-            return name + descriptor;
-        }
-    }
 
     /** Is told of calls of the platform's methods. */
     @FunctionalInterface
@@ -55,6 +40,7 @@ final class Surroundings {
 
     private Surroundings(Subject subject, PlatformCalls platform, Consumer<FieldModel> fields) {
         this.subject = subject;
+        this.code = new CodeUses(subject.index());
         this.platform = platform;
         this.fields = fields;
     }
@@ -95,7 +81,7 @@ final class Surroundings {
         for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
             if (seen.add(next)) {
                 String from = next.owner();
-                uses(from).getOrDefault(next.member(), Set.of()).forEach(each -> look(each, from));
+                code.of(next).forEach(each -> look(each, from));
             }
         }
     }
@@ -129,11 +115,6 @@ final class Surroundings {
                 .orElse(null);
         if (field != null) {
             fields.accept(field);
-        }
-        if (field != null && field.isStatic() && !field.isFinal() && (field.access() & Opcodes.ACC_SYNTHETIC) == 0) {
-            found.add("uses the static field " + simpleName(use.owner()) + "." + use.name()
-                    + ", which is no part of the object and may hold something else when the call is run again; make it a field of"
-                    + " the object, or let the caller pass what it needs");
         }
     }
 
@@ -176,68 +157,7 @@ final class Surroundings {
         return nested < 0 ? name : name.substring(0, nested);
     }
 
-    private static String simpleName(String name) {
+    static String simpleName(String name) {
         return name.substring(Math.max(name.lastIndexOf('/'), name.lastIndexOf('$')) + 1);
-    }
-
-    /** What the methods of a class use. */
-    private Map<String, Set<Use>> uses(String type) {
-        return classes.computeIfAbsent(type, name -> {
-            Map<String, Set<Use>> methods = new HashMap<>();
-            read(subject, name, member -> new Uses(methods.computeIfAbsent(member, any -> new LinkedHashSet<>())));
-            return methods;
-        });
-    }
-
-    /**
-     * Goes through the code of a class, as far as it can be read.
-     *
-     * @param methods gets the name and descriptor of each; gives null for those that are passed over
-     */
-    static void read(Subject subject, String type, Function<String, @Nullable MethodVisitor> methods) {
-        ClassVisitor visitor = new ClassVisitor(OpenedClassReader.ASM_API) {
-            @Override
-            public @Nullable MethodVisitor visitMethod(
-                    int access, String name, String descriptor, String signature, String[] exceptions) {
-                return methods.apply(name + descriptor);
-            }
-        };
-        try {
-            byte[] classFile = subject.index().read(type);
-            if (classFile != null) {
-                OpenedClassReader.of(classFile).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-            }
-        } catch (RuntimeException | LinkageError unreadable) {
-            // What cannot be read is not warned of.
-        }
-    }
-
-    private static final class Uses extends MethodVisitor {
-        private final Set<Use> uses;
-
-        Uses(Set<Use> uses) {
-            super(OpenedClassReader.ASM_API);
-            this.uses = uses;
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String field, String type) {
-            uses.add(new Use(true, owner, field, type));
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String method, String type, boolean isInterface) {
-            uses.add(new Use(false, owner, method, type));
-        }
-
-        @Override
-        public void visitInvokeDynamicInsn(String called, String type, Handle bootstrap, Object... arguments) {
-            for (Object each : List.of(arguments)) {
-                if (each instanceof Handle handle) {
-                    boolean isField = handle.getTag() <= Opcodes.H_PUTSTATIC;
-                    uses.add(new Use(isField, handle.getOwner(), handle.getName(), handle.getDesc()));
-                }
-            }
-        }
     }
 }

@@ -2,11 +2,12 @@ package dev.reknit.weaver.model;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /** Collects the sources of time and chance that a method asks and that nothing stands in for when it is run again from a journal. */
-final class Unrecorded extends MethodVisitor {
+public final class Unrecorded extends MethodVisitor {
     private static final Map<String, String> SOURCES = Map.of(
             "java/util/concurrent/ThreadLocalRandom.current",
             "ThreadLocalRandom.current()",
@@ -34,13 +35,15 @@ final class Unrecorded extends MethodVisitor {
         this.into = into;
     }
 
+    /** The source that a call asks, in words; empty if it is none. */
+    public static Optional<String> source(String owner, String name, String descriptor) {
+        boolean isOfDate = owner.endsWith("Calendar") && !descriptor.equals("()V");
+        return isOfDate ? Optional.empty() : Optional.ofNullable(SOURCES.get(owner + "." + name));
+    }
+
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        String source = SOURCES.get(owner + "." + name);
-        boolean isOfDate = owner.endsWith("Calendar") && !descriptor.equals("()V");
-        if (source != null && !isOfDate && !into.contains(source)) {
-            into.add(source);
-        }
+        source(owner, name, descriptor).filter(each -> !into.contains(each)).ifPresent(into::add);
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
     }
 }

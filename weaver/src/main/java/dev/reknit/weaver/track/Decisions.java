@@ -3,7 +3,10 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.check.Problem.Severity;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What was decided, once and for all. Safe for use by several threads; nothing is read or loaded under its lock. */
@@ -13,6 +16,7 @@ final class Decisions {
     private final NameHashes passed = new NameHashes();
     private final Map<String, Integer> bound = new HashMap<>();
     private final Map<String, TrackedNest> given = new HashMap<>();
+    private final Set<String> helpers = new TreeSet<>();
 
     /** Lets a class pass, which stays as it is; false if it is of a tracked nest by now, or woven for one. */
     synchronized boolean letPass(String name) {
@@ -88,6 +92,23 @@ final class Decisions {
             passed.add(name);
         }
         return true;
+    }
+
+    /** Has a class ask the journal for time and chance; false if it is done, and does not. */
+    synchronized boolean record(String name) {
+        if (!isDone(name)) {
+            helpers.add(name);
+        }
+        TrackedNest nest = given.get(name);
+        return helpers.contains(name) || (nest != null && !nest.saved().isEmpty());
+    }
+
+    synchronized boolean isHelper(String name) {
+        return helpers.contains(name);
+    }
+
+    synchronized List<String> helpers() {
+        return List.copyOf(helpers);
     }
 
     synchronized void fail(Collection<String> classes, Severity severity, String why) {

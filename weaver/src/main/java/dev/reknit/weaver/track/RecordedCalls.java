@@ -1,8 +1,10 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.CodeUses.Use;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -19,6 +21,8 @@ final class RecordedCalls extends MethodVisitor {
     private static final int STACK = 2;
 
     private static final String CLOCK = "java/time/Clock";
+    private static final Set<String> REGION =
+            Set.of("java/lang/String", "java/time/ZoneId", "java/util/TimeZone", "java/util/Locale");
     private static final Map<String, String> STATIC = new HashMap<>();
 
     /** Methods of objects; what replaces one takes the object first. */
@@ -80,6 +84,21 @@ final class RecordedCalls extends MethodVisitor {
 
     private static void replace(String owner, String name, String by, String descriptor) {
         STATIC.put(owner + "." + name + descriptor, by);
+    }
+
+    /** Whether it has something to do with a call. */
+    static boolean replaces(Use call) {
+        return !call.isField()
+                && (replacement(call.owner(), call.name(), call.descriptor()) != null
+                        || creation(call.owner(), call.name(), call.descriptor()) != null
+                        || VIRTUAL.containsKey(call.owner() + "." + call.member())
+                        || askedClock(Opcodes.INVOKESTATIC, call.owner(), call.name(), call.descriptor()) != null
+                        || askedClock(Opcodes.INVOKEVIRTUAL, call.owner(), call.name(), call.descriptor()) != null);
+    }
+
+    /** Whether a call that it replaces only asks for the time zone or the locale, which seldom change. */
+    static boolean isOfRegion(Use call) {
+        return REGION.contains(call.owner());
     }
 
     private static @Nullable String replacement(String owner, String name, String descriptor) {

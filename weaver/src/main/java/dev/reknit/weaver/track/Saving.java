@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -18,9 +19,11 @@ final class Saving {
     private final ClassIndex index;
     private final Decisions decisions;
     private final OwnedTypes types;
+    private final Helpers helpers;
     private final Subtypes subtypes = new Subtypes();
 
-    Saving(ClassIndex index, Decisions decisions) {
+    Saving(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
+        this.helpers = new Helpers(index, scope, decisions);
         this.index = index;
         this.decisions = decisions;
         this.types = new OwnedTypes(index, OwnedTypes.SAVEABLE);
@@ -72,6 +75,16 @@ final class Saving {
 
     private String allowed(ClassModel type, byte[] classFile, TrackingDecisions.Plans plans) {
         return AllowedClasses.of(type, Roots.withArguments(plans.checkpointed(type, classFile)), index, subtypes);
+    }
+
+    /** As {@link TrackingDecisions#recordHelpers}. */
+    List<Problem> recordHelpers(ClassModel durable, byte[] classFile, TrackingDecisions.Plans plans) {
+        return helpers.record(durable, () -> allowed(durable, classFile, plans));
+    }
+
+    /** The internal names of all that were found. */
+    List<String> helpers() {
+        return decisions.helpers();
     }
 
     /** What is wrong with classes that were woven before; see {@link TrackingDecisions#outdated}. */

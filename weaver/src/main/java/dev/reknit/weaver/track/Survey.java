@@ -6,6 +6,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public final class Survey {
     private final TrackingDecisions.Plans plans;
     private final ClassIndex index;
     private final Predicate<byte[]> mayBeCheckpointed;
+
+    /** Find the helpers of each durable class, once it is known what extends what. */
+    private final List<Runnable> helpers = new ArrayList<>();
 
     Survey(
             OwnedTypes types,
@@ -74,6 +78,7 @@ public final class Survey {
                 types.add(made);
                 if (durable) {
                     saving.types().add(made);
+                    helpers.add(() -> saving.recordHelpers(type, classFile, plans));
                 }
             }
             return durable || !methods.isEmpty();
@@ -85,7 +90,7 @@ public final class Survey {
     /**
      * Follows what is owned to its subclasses, and what those own; to be called when all classes were added.
      *
-     * @return the names of all, with their superclasses; and what writes to fields of other classes, in other words than names
+     * @return the names of all, with their superclasses; and the helpers of journaled methods and what writes to fields of other classes, in other words than names
      */
     public Set<String> finish() {
         follow(types);
@@ -93,6 +98,8 @@ public final class Survey {
         Set<String> all = types.names();
         all.addAll(types.inherited());
         all.addAll(neighbours.finish());
+        helpers.forEach(Runnable::run);
+        saving.helpers().forEach(each -> all.add("helper " + each));
         return all;
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.check.StateTypes;
 import dev.reknit.weaver.model.ClassFileException;
@@ -108,7 +109,7 @@ public final class TrackingDecisions {
         this.scope = scope;
         this.types = new OwnedTypes(index, OwnedTypes.TRACKED);
         this.accounts = new Accounts(index, scope, decisions);
-        this.saving = new Saving(index, decisions);
+        this.saving = new Saving(index, scope, decisions);
         this.neighbours = new OutsideFieldAccess(index, scope, decisions);
     }
 
@@ -282,6 +283,16 @@ public final class TrackingDecisions {
      */
     public List<Failure> outdated(ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans) {
         return saving.outdated(type, classFile, nest, plans, each -> scope.covers(each) && decisions.hasPassed(each));
+    }
+
+    /** Decides that the {@link Helpers} of a durable class ask the journal for time and chance; warns of those that cannot. */
+    public List<Problem> recordHelpers(ClassModel durable, byte[] classFile, Plans plans) {
+        return saving.recordHelpers(durable, classFile, plans);
+    }
+
+    /** Whether a class is one of those, by its internal name. To be asked when it was let pass, or its nest is known. */
+    public boolean isHelper(String name) {
+        return decisions.isHelper(name);
     }
 
     /**

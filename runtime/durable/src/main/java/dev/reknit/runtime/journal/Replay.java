@@ -8,8 +8,10 @@ import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,10 @@ final class Replay implements RecordReader {
 
     private long done;
     private long diverged;
+
+    /** The methods that have diverged. */
+    private final Set<String> toldOf = new HashSet<>();
+
     private long lastRun;
 
     /** Null before the first. */
@@ -152,7 +158,8 @@ final class Replay implements RecordReader {
 
     private void diverged(long position, String method, long hash) {
         journal.hash(hash);
-        if (diverged++ == 0) {
+        diverged++;
+        if (toldOf.add(method)) {
             listener.diverged(position, method);
         }
     }

@@ -10,7 +10,7 @@ public interface ReplayListener {
     void progress(long done);
 
     /**
-     * What an entry did, or what changed the object between it and the next, is not what it was when it was written. Told once; the replay
+     * What an entry did, or what changed the object between it and the next, is not what it was when it was written. Told once for each method; the replay
      * goes on, unless this throws.
      *
      * @param position the entry that was run last; 0 for none

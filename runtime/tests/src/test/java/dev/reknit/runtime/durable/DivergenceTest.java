@@ -32,6 +32,11 @@ class DivergenceTest {
             things().put(number, text);
             return number;
         }
+
+        @Journaled
+        int reserve() {
+            return ++LAST.get()[0];
+        }
     }
 
     @Checkpointed(name = "tickets", onDivergence = OnDivergence.REFUSE)
@@ -57,6 +62,24 @@ class DivergenceTest {
                     .singleElement()
                     .satisfies(each -> assertThat(each.method()).isEqualTo("Tickets.open(String)"));
             assertThat(world.events(RecoveryEvent.Done.class).get(0).diverged()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void eachMethodThatDiverged_isToldOnce() {
+        World before = new World(disk);
+        Tickets tickets = new Tickets();
+        LAST.get()[0] = 0;
+        for (int i = 0; i < 2; i++) {
+            tickets.open("a");
+            tickets.reserve();
+        }
+        before.crash(disk, NOTHING_UNSAFE_KEPT);
+        try (World world = new World(disk)) {
+            assertThat(new Tickets().things()).containsOnlyKeys(5, 7);
+            assertThat(world.events(RecoveryEvent.Diverged.class))
+                    .extracting(RecoveryEvent.Diverged::method)
+                    .containsExactly("Tickets.open(String)", "Tickets.reserve()");
         }
     }
 

@@ -34,6 +34,8 @@ public final class Chances {
                 String.valueOf(new Random().nextLong()),
                 String.valueOf(Math.random())));
         Collections.shuffle(found);
+        found.add(Ids.next() + " " + Stamp.of("x") + " " + Ids.Style.SHORT.next());
+        Sources.of(found.size()).forEach(each -> found.add(each.get()));
     }
 
     public String state() {

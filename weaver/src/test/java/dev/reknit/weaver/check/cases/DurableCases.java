@@ -10,17 +10,24 @@ import java.io.FileInputStream;
 import java.net.Socket;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.Spliterator;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -390,5 +397,43 @@ final class DurableCases {
     abstract static class Abstract {
         @Key
         private final String name = "";
+    }
+
+    @Checkpointed
+    @Expect({
+        "warning: @Checkpointed: has a constructor that binds something to the object in viewed, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery",
+        "warning: @Checkpointed: has a constructor that binds something to the object in wrapped, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery",
+        "warning: @Checkpointed: has a constructor that binds something to the object in heard, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery",
+        "warning: @Checkpointed: has a constructor that binds something to the object in counted, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery"
+    })
+    @SuppressWarnings({"FieldCanBeFinal", "UnusedVariable", "FutureReturnValueIgnored"})
+    static class Bound {
+        private List<String> heard = new ArrayList<>();
+        private Map<String, Integer> viewed = new TreeMap<>();
+        private AtomicLong counted = new AtomicLong();
+        private List<String> wrapped = new ArrayList<>();
+        private final transient Set<String> names = viewed.keySet();
+        private final transient Wrapper wrapper = new Wrapper(wrapped, 5);
+
+        private final List<String> fixed = new ArrayList<>();
+        private List<String> filled = new ArrayList<>();
+        private String text = "";
+        private final List<String> savedView = Collections.unmodifiableList(filled);
+        private final transient List<String> copy = new ArrayList<>(filled);
+        private final transient String label = text;
+        private final transient int size = filled.size();
+
+        record Wrapper(List<String> all, int most) {}
+
+        Bound(List<Consumer<String>> bus, ScheduledExecutorService timer, List<String> defaults) {
+            bus.add(heard::add);
+            timer.scheduleAtFixedRate(counted::incrementAndGet, 1, 1, TimeUnit.SECONDS);
+
+            bus.add(fixed::add);
+            bus.add(each -> filled.add(each));
+            defaults.forEach(filled::add);
+            filled.add("first");
+            fixed.addAll(filled);
+        }
     }
 }

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -386,5 +387,45 @@ final class JournaledCases {
         @Expect("error: @Journaled.version = 0: is out of range; allowed: 1 or more")
         @Override
         void versioned() {}
+    }
+
+    @Checkpointed
+    static class WithHelpers {
+        private static final Random DICE = new Random();
+
+        private long last;
+
+        @Journaled
+        @Expect(
+                "warning: @Journaled: uses the static field WithHelpers.DICE, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        void roll() {
+            last = DICE.nextInt();
+        }
+
+        @Journaled
+        @Expect(
+                "warning: @Journaled: uses the static field Counters.IDS, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        void byFinalCounter() {
+            last = Counters.id();
+        }
+
+        @Journaled
+        @Expect(
+                "warning: @Journaled: uses the static field Counters.last, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        void byCounter() {
+            last = Counters.next();
+        }
+
+        @Journaled
+        @Expect(
+                "warning: @Journaled: asks ThreadLocalRandom.current() in Counters, which gives something else when the call is run again; let the caller ask, and pass what it got")
+        void byChance() {
+            last = Counters.any();
+        }
+
+        @Journaled
+        void byConstant() {
+            last += Counters.name(1).length();
+        }
     }
 }

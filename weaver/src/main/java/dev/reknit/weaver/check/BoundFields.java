@@ -1,0 +1,189 @@
+package dev.reknit.weaver.check;
+
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.FieldModel;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.Label;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recovery puts the saved object into a field that is not final. What a constructor has bound to the one that was there, such as a listener {@code
+ * history::add} or a view in a transient field, goes on with that, and nothing of it is saved. Follows the values of such fields over the stack, along
+ * straight lines.
+ */
+final class BoundFields extends MethodVisitor {
+    /** Methods whose result stands for their object, or for their argument. */
+    private static final Pattern VIEWS = Pattern.compile(
+            "requireNonNull|keySet|values|entrySet|(sub|head|tail|descending)[A-Z].*|(unmodifiable|synchronized)[A-Z].*");
+
+    /** Methods that keep a function for later. */
+    private static final Pattern KEEP_FUNCTIONS = Pattern.compile(
+            "(add|put|offer|set|on|register|subscribe|listen|schedule|submit|execute|then|when|gauge)([A-Z].*)?");
+
+    /** Methods that keep any object that they get. */
+    private static final Pattern KEEP_OBJECTS = Pattern.compile("(register|subscribe|watch|monitor|gauge)([A-Z].*)?");
+
+    private static final Pattern CONTAINERS = Pattern.compile(
+            "java/util/.*(List|Set|Map|Queue|Deque|Collection|Vector|Stack|table|Random|Adder|Atomic.*)|java/lang/StringBu.*");
+
+    private static final Value OTHER = new Value("", false);
+
+    private final Subject at;
+    private final Set<String> bound;
+    private final List<Value> stack = new ArrayList<>();
+
+    /** What leads to the object in a field; the name is empty for all else. */
+    private record Value(String field, boolean isFunction) {
+        boolean leads() {
+            return !field.isEmpty();
+        }
+    }
+
+    private BoundFields(Subject at, Set<String> bound) {
+        super(OpenedClassReader.ASM_API);
+        this.at = at;
+        this.bound = bound;
+    }
+
+    static void check(Subject at, Problems problems) {
+        Set<String> bound = new LinkedHashSet<>();
+        CodeUses.read(
+                at.index(),
+                at.type().name(),
+                member -> member.startsWith("<init>") ? new BoundFields(at, bound) : null);
+        for (String each : bound) {
+            problems.warning(
+                    at,
+                    "has a constructor that binds something to the object in " + each
+                            + ", which recovery replaces, so that what goes to the first one is lost; make the field final, or"
+                            + " bind it in a method with @AfterRecovery");
+        }
+    }
+
+    private Value pop() {
+        return stack.isEmpty() ? OTHER : stack.remove(stack.size() - 1);
+    }
+
+    /** Takes the arguments of a call; gives one of them that leads to a field, if any does. */
+    private Value popArguments(String descriptor) {
+        Value found = OTHER;
+        for (int i = Type.getArgumentCount(descriptor); i > 0; i--) {
+            Value each = pop();
+            found = each.leads() ? each : found;
+        }
+        return found;
+    }
+
+    private @Nullable FieldModel own(String owner, String name) {
+        return owner.equals(at.type().name()) ? at.type().field(name).orElse(null) : null;
+    }
+
+    private boolean isReplaced(@Nullable FieldModel field) {
+        if (field == null || field.isFinal() || !State.has(field)) {
+            return false;
+        }
+        Type type = Type.getType(field.descriptor());
+        return type.getSort() == Type.ARRAY
+                || (type.getSort() == Type.OBJECT
+                        && (CONTAINERS.matcher(type.getInternalName()).matches()
+                                || GivenObjects.mayChange(at, type, true)));
+    }
+
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+        FieldModel field = own(owner, name);
+        Value written = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC ? pop() : null;
+        if (opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD) {
+            Value unused = pop();
+        }
+        if (written == null) {
+            stack.add(isReplaced(field) ? new Value(name, false) : OTHER);
+        } else if (written.leads() && (opcode == Opcodes.PUTSTATIC || (field != null && !State.has(field)))) {
+            bound.add(written.field());
+        }
+    }
+
+    @Override
+    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+        Value argument = popArguments(descriptor);
+        Value receiver = opcode == Opcodes.INVOKESTATIC ? argument : pop();
+        if (name.equals("<init>")) {
+            boolean copies = owner.startsWith("java/") && !argument.isFunction();
+            if (!stack.isEmpty() && !copies) {
+                stack.set(stack.size() - 1, argument);
+            }
+            return;
+        }
+        Pattern keeps = argument.isFunction() ? KEEP_FUNCTIONS : KEEP_OBJECTS;
+        if (argument.leads() && keeps.matcher(name).matches()) {
+            bound.add(argument.field());
+        }
+        if (!descriptor.endsWith(")V")) {
+            stack.add(VIEWS.matcher(name).matches() ? receiver : OTHER);
+        }
+    }
+
+    @Override
+    public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+        Value captured = popArguments(descriptor);
+        stack.add(bootstrap.getOwner().endsWith("/LambdaMetafactory") ? new Value(captured.field(), true) : OTHER);
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+        if (opcode == Opcodes.DUP) {
+            Value top = pop();
+            stack.addAll(List.of(top, top));
+        } else if (opcode == Opcodes.POP) {
+            Value unused = pop();
+        } else if (opcode >= Opcodes.ACONST_NULL && opcode <= Opcodes.DCONST_1) {
+            stack.add(OTHER);
+        } else {
+            stack.clear();
+        }
+    }
+
+    @Override
+    public void visitVarInsn(int opcode, int local) {
+        if (opcode <= Opcodes.ALOAD) {
+            stack.add(OTHER);
+        } else {
+            stack.clear();
+        }
+    }
+
+    @Override
+    public void visitIntInsn(int opcode, int operand) {
+        if (opcode != Opcodes.NEWARRAY) {
+            stack.add(OTHER);
+        }
+    }
+
+    @Override
+    public void visitLdcInsn(Object value) {
+        stack.add(OTHER);
+    }
+
+    @Override
+    public void visitTypeInsn(int opcode, String type) {
+        if (opcode == Opcodes.NEW) {
+            stack.add(OTHER);
+        } else if (opcode != Opcodes.CHECKCAST) {
+            stack.clear();
+        }
+    }
+
+    @Override
+    public void visitJumpInsn(int opcode, Label label) {
+        stack.clear();
+    }
+}

@@ -1,0 +1,58 @@
+package dev.reknit.weaver.check;
+
+import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.Unrecorded;
+import java.util.List;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/**
+ * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters
+ * and generators change though the field is final, and sources in other classes that are not recorded.
+ */
+final class StaticInputs {
+    private static final Set<String> CHANGING = Set.of(
+            "Ljava/util/Random;",
+            "Ljava/util/SplittableRandom;",
+            "Ljava/util/random/RandomGenerator;",
+            "Ljava/security/SecureRandom;",
+            "Ljava/util/concurrent/atomic/AtomicInteger;",
+            "Ljava/util/concurrent/atomic/AtomicLong;");
+
+    private StaticInputs() {}
+
+    static void check(Subject at, Problems problems) {
+        CodeUses code = new CodeUses(at.index());
+        Use root = new Use(
+                false, at.type().name(), at.guarded().name(), at.guarded().descriptor());
+        for (Use method : CallGraph.reach(at.index(), code, at.type(), List.of(root), List.of())) {
+            String owner = method.owner();
+            for (Use each : code.of(method)) {
+                if (each.isField() && isChangingStatic(at, each)) {
+                    problems.warning(
+                            at,
+                            "uses the static field " + Surroundings.simpleName(each.owner()) + "." + each.name()
+                                    + ", which is no part of the object and may hold something else when the call is run again; make it a field of"
+                                    + " the object, or let the caller pass what it needs");
+                } else if (!each.isField() && !owner.equals(at.type().name())) {
+                    Unrecorded.source(each.owner(), each.name(), each.descriptor())
+                            .map(source -> source + " in " + Surroundings.simpleName(owner))
+                            .ifPresent(source -> JournaledCheck.warnOfSource(at, source, problems));
+                }
+            }
+        }
+    }
+
+    private static boolean isChangingStatic(Subject at, Use use) {
+        return !RawClassFile.isPlatform(use.owner())
+                && at.index()
+                        .find(use.owner())
+                        .flatMap(each -> each.field(use.name()))
+                        .filter(each -> each.isStatic() && (each.access() & Opcodes.ACC_SYNTHETIC) == 0)
+                        .filter(each -> !each.isFinal() || CHANGING.contains(each.descriptor()))
+                        .isPresent();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.reknit.weaver.model;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import net.bytebuddy.jar.asm.ClassReader;
+import net.bytebuddy.jar.asm.ClassVisitor;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
+
+/** The fields and methods that the code of methods names, those of lambdas and method references included. Reads each class once. For one thread. */
+public final class CodeUses {
+    private final ClassIndex index;
+    private final Map<String, Map<String, Set<Use>>> classes = new HashMap<>();
+
+    /** A field or method that code names. */
+    public record Use(boolean isField, String owner, String name, String descriptor) {
+        /** The name and the descriptor. */
+        public String member() {
+            return name + descriptor;
+        }
+    }
+
+    /** Creates one that has read nothing yet. */
+    public CodeUses(ClassIndex index) {
+        this.index = index;
+    }
+
+    /** What a method uses; nothing if its class does not declare it, or cannot be read. */
+    public Set<Use> of(Use method) {
+        return classes.computeIfAbsent(method.owner(), this::uses).getOrDefault(method.member(), Set.of());
+    }
+
+    private Map<String, Set<Use>> uses(String type) {
+        Map<String, Set<Use>> methods = new HashMap<>();
+        read(index, type, member -> new Uses(methods.computeIfAbsent(member, any -> new LinkedHashSet<>())));
+        return methods;
+    }
+
+    /**
+     * Goes through the code of a class, as far as it can be read.
+     *
+     * @param methods gets the name and descriptor of each; gives null for those that are passed over
+     */
+    public static void read(ClassIndex index, String type, Function<String, @Nullable MethodVisitor> methods) {
+        ClassVisitor visitor = new ClassVisitor(OpenedClassReader.ASM_API) {
+            @Override
+            public @Nullable MethodVisitor visitMethod(
+                    int access, String name, String descriptor, String signature, String[] exceptions) {
+                return methods.apply(name + descriptor);
+            }
+        };
+        try {
+            byte[] classFile = index.read(type);
+            if (classFile != null) {
+                OpenedClassReader.of(classFile).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            }
+        } catch (RuntimeException | LinkageError unreadable) {
+            // What cannot be read is not warned of.
+        }
+    }
+
+    private static final class Uses extends MethodVisitor {
+        private final Set<Use> uses;
+
+        Uses(Set<Use> uses) {
+            super(OpenedClassReader.ASM_API);
+            this.uses = uses;
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String field, String type) {
+            uses.add(new Use(true, owner, field, type));
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String method, String type, boolean isInterface) {
+            uses.add(new Use(false, owner, method, type));
+        }
+
+        @Override
+        public void visitInvokeDynamicInsn(String called, String type, Handle bootstrap, Object... arguments) {
+            for (Object each : arguments) {
+                if (each instanceof Handle handle) {
+                    boolean isField = handle.getTag() <= Opcodes.H_PUTSTATIC;
+                    uses.add(new Use(isField, handle.getOwner(), handle.getName(), handle.getDesc()));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.model.ClassFileException;
+import net.bytebuddy.jar.asm.ClassReader;
+import net.bytebuddy.jar.asm.ClassVisitor;
+import net.bytebuddy.jar.asm.ClassWriter;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has one of the {@link Helpers} of journaled methods make {@link RecordedCalls}, and changes nothing else: the class gets no member and no mark. Its
+ * initializer stays as it is, since that does not run in the same call in each process.
+ */
+public final class HelperRewriter extends ClassVisitor {
+    /** Creates the visitor. It is to stand behind all others. */
+    public HelperRewriter(ClassVisitor next) {
+        super(OpenedClassReader.ASM_API, next);
+    }
+
+    /**
+     * Rewrites a class file in one go.
+     *
+     * @throws ClassFileException if it cannot be read, or becomes too large
+     */
+    public static byte[] rewrite(byte[] classFile) {
+        try {
+            ClassReader reader = OpenedClassReader.of(classFile);
+            ClassWriter writer = new ClassWriter(reader, 0);
+            reader.accept(new HelperRewriter(writer), 0);
+            return writer.toByteArray();
+        } catch (RuntimeException | Error failure) {
+            throw ClassFileException.of(failure);
+        }
+    }
+
+    @Override
+    public @Nullable MethodVisitor visitMethod(
+            int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
+        MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
+        return next == null || name.equals("<clinit>") ? next : new RecordedCalls(next);
+    }
+}

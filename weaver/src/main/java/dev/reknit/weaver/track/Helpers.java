@@ -1,0 +1,118 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the classes beside the state that journaled methods lead to and that ask for the time, for chance or for the region, such as an {@code Ids.next()}
+ * or the factory of a record, and has them {@linkplain HelperRewriter ask the journal}. Safe for use by several threads.
+ */
+final class Helpers {
+    private static final String JOURNALED = "Ldev/reknit/Journaled;";
+
+    private final ClassIndex index;
+    private final TrackingDecisions.Scope scope;
+    private final Decisions decisions;
+
+    Helpers(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
+        this.index = index;
+        this.scope = scope;
+        this.decisions = decisions;
+    }
+
+    /**
+     * Has the helpers of a durable class be rewritten when they come.
+     *
+     * @param state the binary names of the classes that its state may have objects of, separated by commas
+     * @return a warning for each that asks for the time or for chance, and cannot be rewritten
+     */
+    List<Problem> record(ClassModel durable, Supplier<String> state) {
+        List<Use> roots = journaled(durable);
+        if (roots.isEmpty()) {
+            return List.of();
+        }
+        CodeUses code = new CodeUses(index);
+        List<String> made = Stream.of(state.get().replace('.', '/').split(",")).toList();
+        Map<String, Problem> problems = new LinkedHashMap<>();
+        for (Use method : CallGraph.reach(index, code, durable, roots, made)) {
+            for (Use each : code.of(method)) {
+                String why = RecordedCalls.replaces(each) ? record(method.owner(), durable) : null;
+                if (why != null && !RecordedCalls.isOfRegion(each)) {
+                    problems.putIfAbsent(method.owner(), warning(durable, method, each, why));
+                }
+            }
+        }
+        return List.copyOf(problems.values());
+    }
+
+    /** With the bodies that an earlier build has moved them to. */
+    private List<Use> journaled(ClassModel durable) {
+        List<Use> roots = new ArrayList<>();
+        Set<String> passed = new HashSet<>();
+        for (ClassModel type = durable; type != null && passed.add(type.name()); type = superclass(type)) {
+            for (MethodModel journaled : type.methods()) {
+                if (journaled.annotation(JOURNALED).isPresent()) {
+                    for (MethodModel each : type.methods()) {
+                        if (each == journaled || isBody(each, journaled)) {
+                            roots.add(new Use(false, type.name(), each.name(), each.descriptor()));
+                        }
+                    }
+                }
+            }
+        }
+        return roots;
+    }
+
+    private static boolean isBody(MethodModel body, MethodModel of) {
+        return body.name().startsWith(Marks.PREFIX) && body.name().endsWith("$" + of.name());
+    }
+
+    private @Nullable ClassModel superclass(ClassModel type) {
+        String name = type.superName();
+        return name == null || RawClassFile.isPlatform(name)
+                ? null
+                : index.find(name).orElse(null);
+    }
+
+    /** Null if the class asks the journal, or will; else why not, with the cure. */
+    private @Nullable String record(String helper, ClassModel durable) {
+        byte[] classFile = index.read(helper);
+        if (classFile == null || new RawClassFile(classFile).hasTextBeginning(Names.RECORDED)) {
+            return null;
+        }
+        if (!scope.covers(helper)
+                || !scope.isOwn(helper, durable.name())
+                || index.find(helper).filter(ClassModel::isWoven).isPresent()) {
+            return "is not woven together with this class; move it here";
+        }
+        return decisions.record(helper) ? null : "was loaded before this class; have this one loaded first";
+    }
+
+    private static Problem warning(ClassModel durable, Use method, Use source, String why) {
+        String message = "a journaled method leads to " + display(method) + ", which asks " + display(source)
+                + " and gets something else when the call is run again, since its class " + why
+                + ", or let the caller ask, and pass what it got";
+        return new Problem(Problem.Severity.WARNING, durable.binaryName(), "", "Journaled", null, null, message);
+    }
+
+    private static String display(Use method) {
+        String type = method.owner().substring(method.owner().lastIndexOf('/') + 1);
+        return method.name().equals("<init>") ? "new " + type + "()" : type + "." + method.name() + "()";
+    }
+}

@@ -1,0 +1,29 @@
+package dev.reknit.weaver.check.cases;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What journaled methods of other classes call. */
+final class Counters {
+    private static final AtomicLong IDS = new AtomicLong();
+    private static final String PREFIX = String.valueOf('#');
+    private static int last;
+
+    private Counters() {}
+
+    static long id() {
+        return IDS.incrementAndGet();
+    }
+
+    static int next() {
+        return ++last;
+    }
+
+    static int any() {
+        return ThreadLocalRandom.current().nextInt();
+    }
+
+    static String name(int number) {
+        return PREFIX + number;
+    }
+}

@@ -1,0 +1,15 @@
+package dev.reknit.weaver.durable;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+
+/** Leaves the asking for the time to another class. */
+@Checkpointed
+final class Diary {
+    String last = "";
+
+    @Journaled
+    void note() {
+        last = Dates.now();
+    }
+}

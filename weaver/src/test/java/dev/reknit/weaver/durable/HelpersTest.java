@@ -1,0 +1,82 @@
+package dev.reknit.weaver.durable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.weaver.Weaver;
+import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.track.Survey;
+import dev.reknit.weaver.track.TrackingDecisions;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** A class beside the state that a journaled method calls asks the journal for the time, or it is told why not. */
+class HelpersTest {
+    private static final String DIARY = "dev/reknit/weaver/durable/Diary";
+    private static final String DATES = "dev/reknit/weaver/durable/Dates";
+    private static final String RECORDED = "dev/reknit/runtime/journal/Recorded";
+
+    private final ClassIndex index = ClassIndex.of(HelpersTest.class.getClassLoader());
+    private final Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
+
+    @Test
+    void helperThatComesLater_isRewritten() {
+        assertThat(problems(weaver)).isEmpty();
+
+        assertThat(weaver.letPass(DATES)).isFalse();
+        assertThat(asksJournal(weaver.weave(bytes(DATES), index))).isTrue();
+    }
+
+    @Test
+    void inABuild_theOrderIsNoMatter() {
+        Survey survey = Objects.requireNonNull(weaver.survey(index));
+        survey.add(bytes(DATES));
+        survey.add(bytes(DIARY));
+        assertThat(survey.finish()).contains("helper " + DATES);
+
+        assertThat(asksJournal(weaver.weave(bytes(DATES), index))).isTrue();
+        assertThat(problems(weaver)).isEmpty();
+    }
+
+    @Test
+    void classThatNoJournaledMethodCalls_staysAsItIs() {
+        assertThat(weaver.weave(bytes(DATES), index).classFile()).isNull();
+    }
+
+    @Test
+    void helperThatWasLoadedBefore_isTold() {
+        assertThat(weaver.letPass(DATES)).isTrue();
+
+        assertThat(problems(weaver))
+                .containsExactly("a journaled method leads to Dates.now(), which asks Instant.now() and gets something"
+                        + " else when the call is run again, since its class was loaded before this class; have this"
+                        + " one loaded first, or let the caller ask, and pass what it got");
+    }
+
+    @Test
+    void helperOfAnotherBuild_isTold() {
+        Weaver ofModule = Weaver.standard().with(new TrackingDecisions(index, DIARY::equals));
+
+        assertThat(problems(ofModule))
+                .singleElement()
+                .asString()
+                .contains("Dates.now()", "is not woven together with this class");
+    }
+
+    private List<String> problems(Weaver by) {
+        return by.weave(bytes(DIARY), index).report().problems().stream()
+                .map(Problem::message)
+                .toList();
+    }
+
+    private static boolean asksJournal(Weaving weaving) {
+        return new RawClassFile(Objects.requireNonNull(weaving.classFile())).hasTextBeginning(RECORDED);
+    }
+
+    private byte[] bytes(String name) {
+        return Objects.requireNonNull(index.read(name));
+    }
+}
