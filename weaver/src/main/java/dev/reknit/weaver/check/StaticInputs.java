@@ -7,20 +7,28 @@ import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.Unrecorded;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters
- * and generators change though the field is final, and sources in other classes that are not recorded.
+ * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters, generators and thread locals change though the field is final, and sources in other classes that are not recorded.
  */
 final class StaticInputs {
     private static final Set<String> CHANGING = Set.of(
+            "Ljava/lang/ThreadLocal;",
+            "Ljava/lang/InheritableThreadLocal;",
+            "Ljava/lang/ScopedValue;",
+            "Ljava/util/concurrent/atomic/AtomicBoolean;",
+            "Ljava/util/concurrent/atomic/AtomicReference;",
             "Ljava/util/Random;",
             "Ljava/util/SplittableRandom;",
             "Ljava/util/random/RandomGenerator;",
             "Ljava/security/SecureRandom;",
             "Ljava/util/concurrent/atomic/AtomicInteger;",
             "Ljava/util/concurrent/atomic/AtomicLong;");
+
+    /** What threads keep for themselves only since it cannot be shared. */
+    private static final Pattern TOOLS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest);>;");
 
     private StaticInputs() {}
 
@@ -53,6 +61,8 @@ final class StaticInputs {
                         .flatMap(each -> each.field(use.name()))
                         .filter(each -> each.isStatic() && (each.access() & Opcodes.ACC_SYNTHETIC) == 0)
                         .filter(each -> !each.isFinal() || CHANGING.contains(each.descriptor()))
+                        .filter(each ->
+                                !TOOLS.matcher(String.valueOf(each.signature())).matches())
                         .isPresent();
     }
 }

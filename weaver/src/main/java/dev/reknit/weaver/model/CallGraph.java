@@ -13,13 +13,11 @@ import java.util.Set;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * The methods of an application that some methods of a durable class may lead to, by rapid type analysis (Bacon and Sweeney, 1996): a call leads to the
- * method that it names, and to those that override it in the classes of which there are objects. The application is what shares the first two parts of
- * its package's name with that class, such as {@code com.acme}. Other durable objects are not entered. For one thread.
+ * The methods of its {@link Application} that some methods of a durable class may lead to, by rapid type analysis (Bacon and Sweeney, 1996): a call leads to
+ * the method that it names, and to those that override it in the classes of which there are objects. Other durable objects are not entered. For one thread.
  */
 public final class CallGraph {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
-    private static final String RUNTIME = "dev/reknit/runtime/";
 
     /** Keeps the start of a program quick, whatever it is made of. */
     private static final int MOST_METHODS = 20_000;
@@ -27,7 +25,7 @@ public final class CallGraph {
     private final ClassIndex index;
     private final CodeUses code;
     private final ClassModel durable;
-    private final String application;
+    private final Application application;
     private final String outermost;
 
     private final Set<Use> reached = new LinkedHashSet<>();
@@ -44,7 +42,7 @@ public final class CallGraph {
         this.code = code;
         this.durable = durable;
         this.outermost = Objects.requireNonNullElse(durable.nest().host(), durable.name());
-        this.application = application(durable.name());
+        this.application = Application.of(durable.name());
     }
 
     /**
@@ -65,16 +63,8 @@ public final class CallGraph {
         return graph.reached;
     }
 
-    private static String application(String type) {
-        int first = type.indexOf('/');
-        int second = first < 0 ? -1 : type.indexOf('/', first + 1);
-        return type.substring(0, Math.max(second, first) + 1);
-    }
-
     private boolean isOfApplication(String type) {
-        boolean shares = application.isEmpty() ? type.indexOf('/') < 0 : type.startsWith(application);
-        boolean isNested = type.startsWith(outermost + "$");
-        return type.equals(outermost) || isNested || (shares && !type.startsWith(RUNTIME));
+        return application.has(type) || type.equals(outermost) || type.startsWith(outermost + "$");
     }
 
     private void call(Use call) {

@@ -4,13 +4,14 @@ import dev.reknit.weaver.model.ClassFileException;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
+import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has one of the {@link Helpers} of journaled methods make {@link RecordedCalls}, and changes nothing else: the class gets no member and no mark. Its
- * initializer stays as it is, since that does not run in the same call in each process.
+ * Has one of the {@link Helpers} of journaled methods make {@link RecordedCalls}, and changes nothing else: the class gets no member and no mark. What its
+ * initializer asks stays as it is, since that does not run in the same call in each process.
  */
 public final class HelperRewriter extends ClassVisitor {
     /** Creates the visitor. It is to stand behind all others. */
@@ -38,6 +39,21 @@ public final class HelperRewriter extends ClassVisitor {
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
-        return next == null || name.equals("<clinit>") ? next : new RecordedCalls(next);
+        if (next == null) {
+            return null;
+        }
+        return name.equals("<clinit>") ? new ReferencesOnly(next) : new RecordedCalls(next);
+    }
+
+    /** A method reference in a constant is called later, by whichever call. */
+    private static final class ReferencesOnly extends MethodVisitor {
+        ReferencesOnly(MethodVisitor next) {
+            super(OpenedClassReader.ASM_API, next);
+        }
+
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            new RecordedCalls(mv).visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
+        }
     }
 }

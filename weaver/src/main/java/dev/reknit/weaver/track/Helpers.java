@@ -1,12 +1,15 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.ConstantPool;
 import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MemberReference;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
@@ -15,13 +18,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the classes beside the state that journaled methods lead to and that ask for the time, for chance or for the region, such as an {@code Ids.next()}
- * or the factory of a record, and has them {@linkplain HelperRewriter ask the journal}. Safe for use by several threads.
+ * Finds the classes beside the state that journaled methods may use and that ask for the time, for chance or for the region, such as an {@code Ids.next()}
+ * or the factory of a record, and has them {@linkplain HelperRewriter ask the journal}. For time and chance these are all of the {@link Application}, since
+ * no analysis knows what is behind each interface. For the region, which nearly every class asks for by {@code String.format}, they are those that the
+ * {@link CallGraph} reaches. Safe for use by several threads.
  */
 final class Helpers {
     private static final String JOURNALED = "Ldev/reknit/Journaled;";
@@ -29,6 +35,9 @@ final class Helpers {
     private final ClassIndex index;
     private final TrackingDecisions.Scope scope;
     private final Decisions decisions;
+
+    /** Those with journaled methods. */
+    private final Set<Application> applications = new CopyOnWriteArraySet<>();
 
     Helpers(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
         this.index = index;
@@ -47,6 +56,7 @@ final class Helpers {
         if (roots.isEmpty()) {
             return List.of();
         }
+        applications.add(Application.of(durable.name()));
         CodeUses code = new CodeUses(index);
         List<String> made = Stream.of(state.get().replace('.', '/').split(",")).toList();
         Map<String, Problem> problems = new LinkedHashMap<>();
@@ -59,6 +69,43 @@ final class Helpers {
             }
         }
         return List.copyOf(problems.values());
+    }
+
+    /** Has a class that comes now be rewritten if it asks for the time or for chance; whether it is to be. Quick where nothing is journaled. */
+    boolean offer(byte[] classFile) {
+        ConstantPool pool =
+                applications.isEmpty() ? null : ConstantPool.of(classFile).orElse(null);
+        String name = pool == null ? null : pool.name();
+        if (pool == null || name == null || !isOfApplication(name) || !scope.covers(name) || isRewritten(classFile)) {
+            return false;
+        }
+        for (MemberReference each : pool.methods()) {
+            Use call = new Use(false, each.owner(), each.name(), each.descriptor());
+            if (RecordedCalls.replaces(call) && !RecordedCalls.isOfRegion(call)) {
+                return decisions.record(name);
+            }
+        }
+        return false;
+    }
+
+    private boolean isOfApplication(String name) {
+        for (Application each : applications) {
+            if (each.has(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isRewritten(byte[] classFile) {
+        return new RawClassFile(classFile).hasTextBeginning(Names.RECORDED);
+    }
+
+    /** What was found so far, in words that are the same for the same. */
+    List<String> found() {
+        return Stream.concat(applications.stream().map(Application::prefix), decisions.helpers().stream())
+                .map(each -> "helper " + each)
+                .toList();
     }
 
     /** With the bodies that an earlier build has moved them to. */
@@ -93,7 +140,7 @@ final class Helpers {
     /** Null if the class asks the journal, or will; else why not, with the cure. */
     private @Nullable String record(String helper, ClassModel durable) {
         byte[] classFile = index.read(helper);
-        if (classFile == null || new RawClassFile(classFile).hasTextBeginning(Names.RECORDED)) {
+        if (classFile == null || isRewritten(classFile)) {
             return null;
         }
         if (!scope.covers(helper)

@@ -82,9 +82,8 @@ final class Saving {
         return helpers.record(durable, () -> allowed(durable, classFile, plans));
     }
 
-    /** The internal names of all that were found. */
-    List<String> helpers() {
-        return decisions.helpers();
+    Helpers helpers() {
+        return helpers;
     }
 
     /** What is wrong with classes that were woven before; see {@link TrackingDecisions#outdated}. */

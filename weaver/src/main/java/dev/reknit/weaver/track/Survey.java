@@ -99,7 +99,7 @@ public final class Survey {
         all.addAll(types.inherited());
         all.addAll(neighbours.finish());
         helpers.forEach(Runnable::run);
-        saving.helpers().forEach(each -> all.add("helper " + each));
+        all.addAll(saving.helpers().found());
         return all;
     }
 

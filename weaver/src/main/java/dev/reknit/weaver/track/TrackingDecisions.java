@@ -119,12 +119,14 @@ public final class TrackingDecisions {
     }
 
     /**
-     * Whether a class may be of a tracked nest though it does not mention Reknit; quick where nothing is tracked.
+     * Whether a class may be of a tracked nest, or a helper of journaled methods, though it does not mention Reknit; quick where nothing is tracked.
      *
      * @param near where class files of supertypes are looked for first
      */
     public boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
-        return types.mayConcern(classFile, near) || neighbours.mayConcern(classFile);
+        return types.mayConcern(classFile, near)
+                || neighbours.mayConcern(classFile)
+                || saving.helpers().offer(classFile);
     }
 
     /** Lets a class pass, which stays as it is; false if it is of a tracked nest by now, and must be woven. */
@@ -169,6 +171,7 @@ public final class TrackingDecisions {
      * pass}.
      */
     public @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans) {
+        boolean unused = saving.helpers().offer(classFile);
         TrackedNest nest = decisions.given(type.name());
         boolean given = nest != null;
         while (!given) {

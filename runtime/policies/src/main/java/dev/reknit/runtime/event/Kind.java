@@ -119,7 +119,7 @@ public enum Kind {
     /** {@link RecoveryEvent.UnknownFields}. */
     RECOVERY_UNKNOWN_FIELDS(
             "recovery",
-            Severity.INFO,
+            Severity.WARN,
             "saved fields that no field takes are kept; one that was renamed needs @FormerNames"),
     /** {@link RecoveryEvent.Diverged}. */
     RECOVERY_DIVERGED("recovery", Severity.ERROR, "a call did something else when it was run again"),

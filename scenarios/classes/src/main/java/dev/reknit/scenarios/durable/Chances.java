@@ -35,6 +35,7 @@ public final class Chances {
                 String.valueOf(Math.random())));
         Collections.shuffle(found);
         found.add(Ids.next() + " " + Stamp.of("x") + " " + Ids.Style.SHORT.next());
+        found.add(Constants.LAMBDA.get() + " " + Constants.REFERENCE.get());
         Sources.of(found.size()).forEach(each -> found.add(each.get()));
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.cases;
 
+import java.text.NumberFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -7,6 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Counters {
     private static final AtomicLong IDS = new AtomicLong();
     private static final String PREFIX = String.valueOf('#');
+    private static final ThreadLocal<String> USER = ThreadLocal.withInitial(() -> "nobody");
+    private static final ThreadLocal<NumberFormat> FORMAT = ThreadLocal.withInitial(NumberFormat::getInstance);
     private static int last;
 
     private Counters() {}
@@ -24,6 +27,10 @@ final class Counters {
     }
 
     static String name(int number) {
-        return PREFIX + number;
+        return PREFIX + FORMAT.get().format(number);
+    }
+
+    static String user() {
+        return USER.get();
     }
 }

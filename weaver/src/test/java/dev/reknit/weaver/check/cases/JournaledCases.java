@@ -424,6 +424,13 @@ final class JournaledCases {
         }
 
         @Journaled
+        @Expect(
+                "warning: @Journaled: uses the static field Counters.USER, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        void byThread() {
+            last = Counters.user().length();
+        }
+
+        @Journaled
         void byConstant() {
             last += Counters.name(1).length();
         }

@@ -1,0 +1,12 @@
+package dev.reknit.scenarios.durable;
+
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** Helpers of journaled methods that no call names. */
+final class Constants {
+    static final Supplier<String> LAMBDA = () -> UUID.randomUUID().toString();
+    static final Supplier<UUID> REFERENCE = UUID::randomUUID;
+
+    private Constants() {}
+}
