@@ -16,7 +16,7 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>For instance methods of a class that is {@link Checkpointed} as a whole. A body that throws leaves the object as it was, and
- * nothing in the log. Time, randomness and {@code UUID.randomUUID()} read by the body, and by woven code
+ * nothing in the log. Time, randomness and {@code UUID.randomUUID()} read by the body, and by the application's code
  * that it calls, come from the log's entry, so that it does the same when it is run again. What it reads besides (files, other
  * objects' state, the network) has to be the same, too; that it was not is found by a hash of what each call did, and told.
  *

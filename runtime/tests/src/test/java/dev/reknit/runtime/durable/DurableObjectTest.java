@@ -197,7 +197,7 @@ class DurableObjectTest {
             assertThat(new Stock("main").total()).isEqualTo(3);
             assertThat(after.events(RecoveryEvent.Diverged.class))
                     .extracting(RecoveryEvent.Diverged::method)
-                    .containsExactly("Stock.take(String,long)");
+                    .containsExactly("Stock.take(String,long)", "Stock.add(String,long)"); // It meets another total.
         }
     }
 
