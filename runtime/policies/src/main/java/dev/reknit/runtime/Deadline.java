@@ -72,6 +72,11 @@ public final class Deadline {
                 : new Deadline(environment, environment.clock().nanoTime() + Math.min(nanos, Watch.LONGEST));
     }
 
+    /** That of a call which this thread is within, by its ticket of the environment's {@link Watch}. */
+    public static Deadline ofCall(Environment environment, long ticket) {
+        return new Deadline(environment, environment.watch().endNanos(ticket));
+    }
+
     /** The earlier of two. */
     Deadline or(Deadline other) {
         return other.leftNanos() < leftNanos() ? other : this;

@@ -28,7 +28,7 @@ final class RetryDeadline {
         if (begun > 0) {
             ticket = begun;
             if (run.method().asynchronous()) {
-                deadline = Deadline.in(run.environment(), watch().leftNanos(begun));
+                deadline = Deadline.ofCall(run.environment(), begun);
                 end();
             }
         }

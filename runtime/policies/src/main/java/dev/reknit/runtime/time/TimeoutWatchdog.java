@@ -124,6 +124,12 @@ final class TimeoutWatchdog implements Watch {
     }
 
     @Override
+    public long endNanos(long ticket) {
+        long state = frame(ticket).get();
+        return ORIGIN + ((state & Frame.STATUS) == Frame.BUSY ? now() : Frame.deadline(state));
+    }
+
+    @Override
     public long nearestNanos() {
         long nearest = NEVER;
         for (Frame each : table.of(Thread.currentThread())) {

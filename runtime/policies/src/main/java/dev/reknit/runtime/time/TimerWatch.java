@@ -77,6 +77,11 @@ final class TimerWatch implements Watch {
     }
 
     @Override
+    public long endNanos(long ticket) {
+        return call(ticket).deadlineNanos;
+    }
+
+    @Override
     public long nearestNanos() {
         long nearest = NEVER;
         for (Call each : calls.values()) {

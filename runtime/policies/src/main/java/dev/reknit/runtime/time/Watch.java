@@ -52,6 +52,9 @@ public interface Watch {
     /** The time left to a call that this thread is within, in nanoseconds; 0 if it is up. */
     long leftNanos(long ticket);
 
+    /** By when a call that this thread is within is to end, as {@link Clock#nanoTime} has it. */
+    long endNanos(long ticket);
+
     /**
      * The time left to the calls that this thread is within.
      *

@@ -6,7 +6,6 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
-import dev.reknit.runtime.time.Watch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,9 +28,8 @@ final class StageLayer implements Layer {
         this.policy = policy;
         this.run = run;
         if (ticket > 0) {
-            Watch watch = policy.watch();
-            deadline = Deadline.in(run.environment(), watch.leftNanos(ticket));
-            boolean ignored = watch.leave(ticket);
+            deadline = Deadline.ofCall(run.environment(), ticket);
+            boolean ignored = policy.watch().leave(ticket);
         }
     }
 
