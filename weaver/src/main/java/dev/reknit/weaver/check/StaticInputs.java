@@ -3,6 +3,7 @@ package dev.reknit.weaver.check;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.Unrecorded;
 import java.util.List;
@@ -11,7 +12,8 @@ import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters, generators and thread locals change though the field is final, and sources in other classes that are not recorded.
+ * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters,
+ * generators and thread locals change though the field is final, and sources in other classes that are not recorded.
  */
 final class StaticInputs {
     private static final Set<String> CHANGING = Set.of(
@@ -60,9 +62,12 @@ final class StaticInputs {
                         .find(use.owner())
                         .flatMap(each -> each.field(use.name()))
                         .filter(each -> each.isStatic() && (each.access() & Opcodes.ACC_SYNTHETIC) == 0)
-                        .filter(each -> !each.isFinal() || CHANGING.contains(each.descriptor()))
-                        .filter(each ->
-                                !TOOLS.matcher(String.valueOf(each.signature())).matches())
+                        .filter(each -> !each.isFinal() || changesThoughFinal(each))
                         .isPresent();
+    }
+
+    private static boolean changesThoughFinal(FieldModel field) {
+        return CHANGING.contains(field.descriptor())
+                && !TOOLS.matcher(String.valueOf(field.signature())).matches();
     }
 }

@@ -61,8 +61,10 @@ final class Helpers {
         List<String> made = Stream.of(state.get().replace('.', '/').split(",")).toList();
         Map<String, Problem> problems = new LinkedHashMap<>();
         for (Use method : CallGraph.reach(index, code, durable, roots, made)) {
-            for (Use each : code.of(method)) {
-                String why = RecordedCalls.replaces(each) ? record(method.owner(), durable) : null;
+            List<Use> asked =
+                    code.of(method).stream().filter(RecordedCalls::replaces).toList();
+            String why = asked.isEmpty() ? null : record(method.owner(), durable);
+            for (Use each : asked) {
                 if (why != null && !RecordedCalls.isOfRegion(each)) {
                     problems.putIfAbsent(method.owner(), warning(durable, method, each, why));
                 }

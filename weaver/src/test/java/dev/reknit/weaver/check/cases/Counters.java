@@ -11,6 +11,7 @@ final class Counters {
     private static final ThreadLocal<String> USER = ThreadLocal.withInitial(() -> "nobody");
     private static final ThreadLocal<NumberFormat> FORMAT = ThreadLocal.withInitial(NumberFormat::getInstance);
     private static int last;
+    static ThreadLocal<NumberFormat> chosenFormat = FORMAT;
 
     private Counters() {}
 

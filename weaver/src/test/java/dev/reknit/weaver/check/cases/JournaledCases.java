@@ -431,6 +431,13 @@ final class JournaledCases {
         }
 
         @Journaled
+        @Expect(
+                "warning: @Journaled: uses the static field Counters.chosenFormat, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        void byFormatThatIsNotFinal() {
+            last = Counters.chosenFormat.get().format(last).length();
+        }
+
+        @Journaled
         void byConstant() {
             last += Counters.name(1).length();
         }
