@@ -3,15 +3,12 @@ package com.acme;
 import dev.reknit.Retry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 
 /** Methods that call one another, under one annotation of their class. */
 @Retry(jitter = 0)
 public class Chains {
     /** How often the innermost was run. */
     public volatile int runs;
-
-    private volatile CountDownLatch asked = new CountDownLatch(0);
 
     /** A failure that is the same object each time. */
     private static final IllegalStateException SHARED = new IllegalStateException("down");
@@ -80,26 +77,29 @@ public class Chains {
         return CompletableFuture.failedFuture(new IllegalStateException("down"));
     }
 
-    /** A failure counts as the same one for who is told of it, not for who asks when the stage has failed already. */
     public CompletionStage<String> elsewhere() {
-        CountDownLatch here = new CountDownLatch(1);
-        asked = here;
-        CompletionStage<String> then = loadElsewhere().thenApplyAsync(each -> each);
-        here.countDown();
-        return then;
+        return loadElsewhere().thenApplyAsync(each -> each);
+    }
+
+    /** The call within has given up, on another thread, before this one returns. */
+    public CompletionStage<String> overtaken() {
+        return afterItsEnd(loadElsewhere());
+    }
+
+    public CompletionStage<String> overtakenAndMapped() {
+        return afterItsEnd(loadElsewhere().thenApply(each -> each).thenApplyAsync(each -> each));
     }
 
     public CompletionStage<String> loadElsewhere() {
         runs++;
-        CountDownLatch before = asked;
         return CompletableFuture.supplyAsync(() -> {
-            try {
-                before.await();
-            } catch (InterruptedException impossible) {
-                throw new AssertionError(impossible);
-            }
             throw new IllegalStateException("down");
         });
+    }
+
+    private static CompletionStage<String> afterItsEnd(CompletionStage<String> stage) {
+        var unused = stage.toCompletableFuture().exceptionally(failure -> "").join();
+        return stage;
     }
 
     public CompletionStage<String> sharedLater() {

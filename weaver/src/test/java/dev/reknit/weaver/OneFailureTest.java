@@ -37,6 +37,8 @@ class OneFailureTest {
         "placeLater, 4",
         "loadElsewhere, 4",
         "elsewhere, 4",
+        "overtaken, 4",
+        "overtakenAndMapped, 4",
         "sharedLater, 4",
         "joined, 4"
     })

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failure is known by its identity, and some programs throw one object again and again, on several threads at once. So it counts for
  * the calls around the one that gave up, and for no others: for those whose frames were on the stack of its thread and, if it gave a stage,
- * for those that learn of the failure while the stage is being completed, or that have waited for it, who find it wrapped. There is a fixed number of places, since hardly any time passes
- * until a call further out asks; if a failure loses its place to another, that call retries. Safe for use by several threads.
+ * for those whose attempt gave that stage or one made from it, that learn of the failure while the stage is being completed, or that have
+ * waited for it, who find it wrapped. There is a fixed number of places, since hardly any time passes until a call further out asks; if a
+ * failure loses its place to another, that call retries. Safe for use by several threads.
  */
 public final class GivenUp {
     private static final int PLACES = 256;
@@ -27,15 +28,19 @@ public final class GivenUp {
     private final int policy;
     private final long thread;
 
+    /** Stands for the call in stages; null if it gave none. */
+    private final @Nullable Object origin;
+
     /** Whether frames of a call further out are on the stack; else it counts while the stage is completed. */
     private final boolean within;
 
     /** Whether the stage is complete, so that only who has waited for it may still hear of the failure. */
     private volatile boolean completed;
 
-    private GivenUp(Throwable failure, Object self, int policy, boolean within) {
+    private GivenUp(Throwable failure, Run run, int policy, boolean within) {
         this.failure = new WeakReference<>(failure);
-        this.self = System.identityHashCode(self);
+        this.self = System.identityHashCode(run.self());
+        this.origin = run.origin();
         this.policy = policy;
         this.thread = Thread.currentThread().getId();
         this.within = within;
@@ -44,14 +49,16 @@ public final class GivenUp {
     /**
      * A call has given up.
      *
-     * @param self the object that it was made on
      * @param policy tells apart what its class says from what other classes say
-     * @param staged whether it gives a stage, which is to be completed next
      */
-    public static void add(Throwable failure, Object self, int policy, boolean staged) {
+    public static void add(Throwable failure, Run run, int policy) {
+        Object self = run.self();
+        if (self == null) {
+            return;
+        }
         boolean within = isWithinAnother(self);
-        if (within || staged) {
-            KNOWN.set(place(failure), new GivenUp(failure, self, policy, within));
+        if (within || run.method().asynchronous()) {
+            KNOWN.set(place(failure), new GivenUp(failure, run, policy, within));
         }
     }
 
@@ -64,16 +71,16 @@ public final class GivenUp {
     }
 
     /** Whether a call within another has given up on a failure, or on one that caused it; asked once by each call. */
-    public static boolean remove(Throwable failure, @Nullable Object self, int policy) {
+    public static boolean remove(Throwable failure, Run run, int policy) {
         Throwable next = failure;
         for (int i = 0; next != null && i < MOST_CAUSES; i++) {
             int place = place(next);
             GivenUp known = KNOWN.get(place);
             if (known != null
                     && known.failure.get() == next
-                    && known.self == System.identityHashCode(self)
+                    && known.self == System.identityHashCode(run.self())
                     && known.policy == policy
-                    && (next != failure || known.isHeardOfHere())) {
+                    && (next != failure || known.isHeardOfHere() || run.follows(known.origin))) {
                 KNOWN.compareAndSet(place, known, null);
                 return true;
             }

@@ -1,7 +1,6 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.time.Scheduler.Cancellable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * once it is done, nothing further is begun. Attempts go on in the environment that the call was
  * made in, with its context and deadline.
  */
-public final class GuardedStage extends CompletableFuture<Object> {
+public final class GuardedStage extends DependentStage<Object> {
     private final Environment environment;
     private final Runnable forsaken;
     private final CapturedContext carried;
@@ -35,6 +34,7 @@ public final class GuardedStage extends CompletableFuture<Object> {
      *     no use for it any more
      */
     GuardedStage(CapturedContext carried, Runnable forsaken) {
+        super(new Object());
         this.environment = carried.environment();
         this.carried = carried;
         this.forsaken = forsaken;

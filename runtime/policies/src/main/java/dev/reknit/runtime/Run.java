@@ -61,6 +61,11 @@ public final class Run {
 
     private final CallMemory memory;
 
+    /** The {@linkplain DependentStage#origin origins} of the stage that the caller holds, and of the one that was given last by an attempt. */
+    private @Nullable Object origin;
+
+    private @Nullable Object attemptOrigin;
+
     private boolean over;
     private boolean fallback;
     private boolean counted;
@@ -321,7 +326,24 @@ public final class Run {
     /** What an attempt, or a layer in its place, has given: as a stage if its work goes on. */
     @Nullable
     Object staged(@Nullable Object result) {
+        attemptOrigin = DependentStage.origin(result);
         return FutureStage.of(staging.apply(result), environment);
+    }
+
+    /** The caller gets a stage. */
+    void gives(GuardedStage stage) {
+        origin = DependentStage.origin(stage);
+    }
+
+    /** What stands for this call in stages; null if it gives none. */
+    @Nullable
+    Object origin() {
+        return origin;
+    }
+
+    /** Whether the last attempt gave the stage of a call, or one that was made from it. */
+    boolean follows(@Nullable Object call) {
+        return call != null && call == attemptOrigin;
     }
 
     /** Makes the next attempt of a method that returns a stage. */

@@ -20,6 +20,7 @@ final class StageDriver {
         this.run = run;
         this.layers = run.layers();
         this.result = new GuardedStage(run.carried(), layers::cancelled);
+        run.gives(result);
     }
 
     /** Follows the stage of the first attempt. */
@@ -28,7 +29,7 @@ final class StageDriver {
             go(layers.firstReturned(complete.join()));
             return result;
         }
-        Object started = FutureStage.of(stage, run.environment());
+        Object started = run.staged(stage);
         if (started instanceof CompletionStage<?>) {
             go(await(layers.started(started), true));
         } else {

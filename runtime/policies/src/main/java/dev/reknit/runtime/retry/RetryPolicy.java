@@ -121,15 +121,14 @@ final class RetryPolicy implements Policy {
     /** Whether a call that this one made on the same object has given up on the failure already, under the same annotation. */
     boolean wasGivenUpWithin(Run run) {
         Throwable failure = run.failure();
-        return ofClass && failure != null && GivenUp.remove(failure, run.self(), said);
+        return ofClass && failure != null && GivenUp.remove(failure, run, said);
     }
 
     /** A call has given up. */
     void givesUp(Run run) {
         Throwable failure = run.failure();
-        Object self = run.self();
-        if (ofClass && failure != null && self != null) {
-            GivenUp.add(failure, self, said, run.method().asynchronous());
+        if (ofClass && failure != null) {
+            GivenUp.add(failure, run, said);
         }
     }
 
