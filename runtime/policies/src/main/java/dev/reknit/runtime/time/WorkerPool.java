@@ -189,14 +189,23 @@ public final class WorkerPool {
     }
 
     private void work() {
-        for (Runnable task = next(); task != null; task = next()) {
-            try {
-                task.run();
-            } catch (Throwable lost) {
-                // As the contract says; the thread goes on.
-            }
+        while (runNext()) {
             release();
         }
+    }
+
+    /** A method of its own, so that no frame keeps the last task, and all that it refers to, while the thread waits. */
+    private boolean runNext() {
+        Runnable task = next();
+        if (task == null) {
+            return false;
+        }
+        try {
+            task.run();
+        } catch (Throwable lost) {
+            // As the contract says; the thread goes on.
+        }
+        return true;
     }
 
     private void release() {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -54,6 +55,22 @@ class WorkerPoolTest {
             assertThat(task.get().getName()).isEqualTo("worker-pool-test-1");
             assertThat(task.get().isDaemon()).isTrue();
         }
+    }
+
+    @Test
+    void threadThatWaits_doesNotKeepItsLastTask() throws Exception {
+        WeakReference<Runnable> task = run(pool(1, 1));
+        for (int i = 0; i < 100 && !task.refersTo(null); i++) {
+            System.gc();
+        }
+        assertThat(task.refersTo(null)).isTrue();
+    }
+
+    private static WeakReference<Runnable> run(WorkerPool pool) throws Exception {
+        FutureTask<String> task = new FutureTask<>(() -> "ran");
+        assertThat(pool.execute(task)).isTrue();
+        assertThat(task.get()).isEqualTo("ran");
+        return new WeakReference<>(task);
     }
 
     @Test
