@@ -61,8 +61,11 @@ public final class Deadline {
     /** The deadline of this thread, to be bound to another; one that is no deadline if there is none. */
     public static Deadline current() {
         Environment environment = Environment.current();
-        long left = remainingNanos(environment);
-        return left == Watch.NEVER ? NONE : in(environment, left);
+        if (remainingNanos(environment) == Watch.NEVER) {
+            return NONE;
+        }
+        long now = environment.clock().nanoTime(); // First, so that a pause of this thread does not put it off.
+        return new Deadline(environment, now + Math.min(remainingNanos(environment), Watch.LONGEST));
     }
 
     /** A deadline some time from now, in nanoseconds; {@link Watch#NEVER} for none. */

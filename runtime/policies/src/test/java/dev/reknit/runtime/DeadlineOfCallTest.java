@@ -23,6 +23,20 @@ class DeadlineOfCallTest {
     }
 
     @Test
+    void clockThatMovesBetweenReadings_doesNotPutOffThatOfTheThread() {
+        Hasty clock = new Hasty();
+        Environment environment = new Environment(clock, SystemTime.INSTANCE, null);
+        try (Environment.Binding ignored = environment.bind()) {
+            long unused = environment.watch().enter(100, false);
+            long begun = clock.now;
+
+            long left = Deadline.current().leftNanos();
+
+            assertThat(clock.now + left).isBetween(begun + 90, begun + 100);
+        }
+    }
+
+    @Test
     void inTheTimeOfTheMachine_itIsThatOfTheWatch() {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         Watch watch = environment.watch();
