@@ -14,7 +14,7 @@ import net.bytebuddy.jar.asm.Type;
  * <p>Arrays and the mutable objects of the platform bear no mark. So the object that has one is told when code takes it out; of an array, only code that
  * may write to arrays, or let them out. In scopes it is told only if none is on its own durable object.
  *
- * <p>A constructor also gives the object the mark that it begins with. Works without a branch, so no frame is needed.
+ * <p>A constructor also gives the object the mark that it begins with, and does not look while nobody else can have the object. Works without a branch, so no frame is needed.
  */
 final class Looks extends Operands {
     /** The object, beside a value of two slots and what it takes to get below that. */
@@ -68,6 +68,7 @@ final class Looks extends Operands {
         if (declaring == null
                 || !declaring.marked()
                 || !isWhole(object)
+                || (object == Kind.SELF && isSelfHidden())
                 || (code == Code.IN_SCOPES && !isNew(object))) {
             super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
             return;
@@ -133,6 +134,9 @@ final class Looks extends Operands {
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         boolean constructs = name.equals("<init>") && construction.isOwn();
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+        if (constructs && owner.equals("java/lang/Object")) {
+            hideSelf();
+        }
         String self = type.name();
         boolean isTopmost = nest.marks(self) && !nest.heirs().contains(self);
         if (constructs && isTopmost && !owner.equals(self)) {

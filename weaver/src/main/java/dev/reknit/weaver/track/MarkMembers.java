@@ -15,6 +15,8 @@ final class MarkMembers {
     private static final int SEEN_BY_HEIRS =
             Opcodes.ACC_PROTECTED | Opcodes.ACC_VOLATILE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_KEEPER = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
+    private static final int WATCHED_BIT = 63;
+    private static final int ASKED_BIT = 62;
 
     private final ClassVisitor into;
     private final String owner;
@@ -94,16 +96,23 @@ final class MarkMembers {
         code.visitEnd();
     }
 
+    /**
+     * Jumps unless a bit of the mark is set. It is made the sign of an int: for a comparison of longs, HotSpot's compiler gives a register to the branch
+     * that is never taken, and the loop around keeps its counter in memory.
+     */
+    private void skipUnlessSet(MethodVisitor code, int bit, Label to) {
+        code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
+        code.visitIntInsn(Opcodes.BIPUSH, bit - (Integer.SIZE - 1));
+        code.visitInsn(Opcodes.LSHR);
+        code.visitInsn(Opcodes.L2I);
+        code.visitJumpInsn(Opcodes.IFGE, to);
+    }
+
     /** {@code if (self.mark << 1 < 0) Keeper.handingOut(self, part);} */
     private void met(int access) {
         MethodVisitor code = method(access, Names.MET, "(L" + owner + ";Ljava/lang/Object;)V");
         Label done = new Label();
-        code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
-        code.visitInsn(Opcodes.ICONST_1);
-        code.visitInsn(Opcodes.LSHL);
-        code.visitInsn(Opcodes.LCONST_0);
-        code.visitInsn(Opcodes.LCMP);
-        code.visitJumpInsn(Opcodes.IFGE, done);
+        skipUnlessSet(code, ASKED_BIT, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitMethodInsn(
@@ -123,10 +132,7 @@ final class MarkMembers {
     private void wrote(int access) {
         MethodVisitor code = method(access, Names.WROTE, "(L" + owner + ";Z)V");
         Label done = new Label();
-        code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
-        code.visitInsn(Opcodes.LCONST_0);
-        code.visitInsn(Opcodes.LCMP);
-        code.visitJumpInsn(Opcodes.IFGE, done);
+        skipUnlessSet(code, WATCHED_BIT, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ILOAD, 1);
         code.visitMethodInsn(

@@ -36,6 +36,7 @@ abstract class Operands extends MethodVisitor {
     private final Map<Integer, Kind> locals = new HashMap<>();
     private Kind[] stack = new Kind[16];
     private int size;
+    private boolean selfHidden;
 
     /**
      * Creates the visitor.
@@ -63,7 +64,25 @@ abstract class Operands extends MethodVisitor {
         return above < size;
     }
 
+    /** So far, only this constructor has had its object. */
+    final void hideSelf() {
+        selfHidden = true;
+    }
+
+    /** Whether the object was {@linkplain #hideSelf hidden}, and the code has only used its fields since, in a straight line. */
+    final boolean isSelfHidden() {
+        return selfHidden;
+    }
+
+    /** The uppermost slots are given to other code, or stored. */
+    private void give(int slots) {
+        for (int i = 0; i < slots; i++) {
+            selfHidden &= operand(i) != Kind.SELF && operand(i) != Kind.UNKNOWN;
+        }
+    }
+
     private void forget() {
+        selfHidden = false;
         size = 0;
         locals.clear();
     }
@@ -124,6 +143,7 @@ abstract class Operands extends MethodVisitor {
                     Opcodes.RETURN,
                     Opcodes.ATHROW -> forget();
             default -> {
+                give(StackEffects.taken(opcode));
                 pop(StackEffects.taken(opcode));
                 push(StackEffects.left(opcode));
             }
@@ -157,6 +177,7 @@ abstract class Operands extends MethodVisitor {
     }
 
     private void store(int local, Kind kind, int slots) {
+        give(slots);
         pop(slots);
         locals.put(local, kind);
         if (slots == 2) {
@@ -194,6 +215,7 @@ abstract class Operands extends MethodVisitor {
         int slots = Type.getType(descriptor).getSize();
         boolean writes = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
         boolean ofObject = opcode == Opcodes.PUTFIELD || opcode == Opcodes.GETFIELD;
+        give(writes ? slots : 0);
         pop((writes ? slots : 0) + (ofObject ? 1 : 0));
         push(writes ? 0 : slots);
     }
@@ -217,7 +239,9 @@ abstract class Operands extends MethodVisitor {
     /** Notes that a call took its arguments and left its result. */
     final void called(String descriptor, boolean onObject) {
         int sizes = Type.getArgumentsAndReturnSizes(descriptor);
-        pop((sizes >> 2) - (onObject ? 0 : 1));
+        int taken = (sizes >> 2) - (onObject ? 0 : 1);
+        give(taken);
+        pop(taken);
         push(sizes & 3);
     }
 
