@@ -17,6 +17,8 @@ final class HashedClass {
         }
     };
 
+    private final Class<?> type;
+
     final boolean isWoven;
     final boolean isMarked;
     final boolean hasLock;
@@ -25,6 +27,7 @@ final class HashedClass {
     final Field[] components;
 
     private HashedClass(Class<?> type) {
+        this.type = type;
         isWoven = Saveable.class.isAssignableFrom(type);
         isMarked = Marked.class.isAssignableFrom(type);
         hasLock = Tracked.class.isAssignableFrom(type);
@@ -33,6 +36,10 @@ final class HashedClass {
 
     static HashedClass of(Object object) {
         return OF.get(object.getClass());
+    }
+
+    boolean isOf(Object object) {
+        return object.getClass() == type;
     }
 
     /** A codec need not bring back each component. */

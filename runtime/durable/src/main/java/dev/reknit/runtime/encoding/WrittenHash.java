@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A hash of the values that a call writes, which is the same when the call does the same in another process. For whoever has the lock of the state.
  *
- * <p>It has the fields of the objects that were changed, the elements that arrays of the state got, and what collections were given. It follows
+ * <p>It has the fields of the objects that were changed, the elements that arrays of the state got, what its changed dates and
+ * builders of texts hold, and what collections were given. It follows
  * what is new there through woven objects, records and unmodifiable collections, three woven objects far. It is a sum, so that neither the order of a hash
  * table counts, nor the names of fields, nor a field that was added and is 0.
  *
@@ -35,6 +36,9 @@ public final class WrittenHash implements WrittenValues {
     /** What the write of an element counts, so that one less of these and one more of a collection do not make the same count. */
     private static final int OF_ARRAY = 251;
 
+    /** The same for an object that was copied. */
+    private static final int OF_COPIED = 4_099;
+
     private static final int MOST = 10_000;
 
     /** What a step into a woven object takes of the depth; one into something immutable takes 1. */
@@ -54,6 +58,8 @@ public final class WrittenHash implements WrittenValues {
 
     /** How many more values are looked at; negative if the hash is unknown. */
     private int left;
+
+    private @Nullable HashedClass lastClass;
 
     WrittenHash(ObjectTable table) {
         this.table = table;
@@ -90,7 +96,7 @@ public final class WrittenHash implements WrittenValues {
 
     @Override
     public void fields(Object holder, @Nullable Object[] before, int from, int to) {
-        HashedClass type = HashedClass.of(holder);
+        HashedClass type = classOf(holder);
         if (type.isWoven && --left >= 0 && isOwn(holder, type)) {
             add(fields.ofChanging((Saveable) holder, DEPTH, before, from, to), 1);
         }
@@ -102,9 +108,30 @@ public final class WrittenHash implements WrittenValues {
         return left >= 0 && table.isKnown(array);
     }
 
+    /** Not what is made for several threads: nobody can tell who has changed that. */
+    @Override
+    public boolean followsCopied(Object object) {
+        Class<?> type = object.getClass();
+        return (type == StringBuilder.class || type == StringBuffer.class || type == Date.class) && follows(object);
+    }
+
+    @Override
+    public void changed(Object copied) {
+        add(copied instanceof CharSequence ? copied.toString().hashCode() : copied.hashCode(), OF_COPIED);
+    }
+
     @Override
     public void element(int index, @Nullable Object reference, long bits) {
         add(Digest.mix(Digest.mix(1, index), bits + of(reference, DEPTH)), OF_ARRAY);
+    }
+
+    private HashedClass classOf(Object object) {
+        HashedClass type = lastClass;
+        if (type == null || !type.isOf(object)) {
+            type = HashedClass.of(object);
+            lastClass = type;
+        }
+        return type;
     }
 
     private void add(long hash, int count) {
@@ -121,7 +148,7 @@ public final class WrittenHash implements WrittenValues {
         if (plain != SOMETHING || depth <= 0) {
             return plain;
         }
-        HashedClass type = HashedClass.of(value);
+        HashedClass type = classOf(value);
         if (value instanceof Record) {
             return SOMETHING + ofComponents(value, type.components, depth - 1);
         }

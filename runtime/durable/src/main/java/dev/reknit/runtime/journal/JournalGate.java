@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JournalGate {
     private static final Undo CALL = new CallUndo();
+    private static final Undo CALL_WITH_OBJECTS = new CallWithObjectsUndo();
 
     private final CheckpointGate gate;
     private final String name;
@@ -79,7 +80,7 @@ public final class JournalGate {
      * @throws IllegalStateException also if it is to be made by every process, and this thread is in another call
      */
     public JournaledCall begin(Object self) {
-        JournalOwner owner = JournalOwner.of(self);
+        JournalOwner owner = OrderedCalls.isUsed() ? JournalOwner.of(self) : null;
         OrderedCalls ordered = owner == null ? null : owner.ordered();
         if (owner == null
                 || ordered == null
@@ -145,7 +146,7 @@ public final class JournalGate {
 
     private JournaledCall open(JournalOwner owner, Scope scope, UndoLog log, int from, boolean waits) {
         Journal journal = owner.journal();
-        CurrentCall current = CurrentCall.ofThread();
+        CurrentCall current = currentCall(journal.outermost(), scope);
         JournaledMethod method = method(journal.methods());
         if (log.unit() != null) {
             journal.checkOpen(method); // What an atomic unit changes is written at its end, whoever has changed it.
@@ -161,7 +162,7 @@ public final class JournalGate {
         }
         boolean isReused = waits && log.depth() == 1;
         JournaledCall call = isReused ? journal.outermost() : null;
-        if (call == null || call.scope != scope || call.current != current) {
+        if (call == null || call.scope != scope) {
             call = new JournaledCall(scope, log, owner, moment, current, waits);
             if (isReused) {
                 journal.outermost(call);
@@ -175,6 +176,11 @@ public final class JournalGate {
             current.enter(journal, moment);
         }
         return call;
+    }
+
+    /** A scope belongs to one thread, so the last call with it spares asking the thread. */
+    private static CurrentCall currentCall(@Nullable JournaledCall last, Scope scope) {
+        return last != null && last.scope == scope ? Objects.requireNonNull(last.current) : CurrentCall.ofThread();
     }
 
     private JournaledMethod method(JournaledMethods methods) {
@@ -314,7 +320,7 @@ public final class JournalGate {
             hashBefore = Objects.requireNonNull(journal).hash();
             log.begin(1, 0);
             log.put(this);
-            log.end(CALL);
+            log.end(given.isEmpty() ? CALL : CALL_WITH_OBJECTS);
             mark = log.mark();
             WrittenHash hash = Objects.requireNonNull(owner).writtenHash();
             if (values != hash) {
@@ -449,7 +455,7 @@ public final class JournalGate {
         }
     }
 
-    private static final class CallUndo extends Undo {
+    private static class CallUndo extends Undo {
         @Override
         protected void undo(UndoLog log) {
             JournaledCall call = (JournaledCall) Objects.requireNonNull(log.takeReference());
@@ -457,13 +463,25 @@ public final class JournalGate {
         }
 
         @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return first instanceof JournaledCall call && call.given.isEmpty() ? null : first;
+        protected boolean isAboutState() {
+            return false;
         }
 
         @Override
         public String toString() {
             return "a journaled call";
+        }
+    }
+
+    private static final class CallWithObjectsUndo extends CallUndo {
+        @Override
+        protected boolean isAboutState() {
+            return true;
+        }
+
+        @Override
+        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
+            return first;
         }
     }
 }

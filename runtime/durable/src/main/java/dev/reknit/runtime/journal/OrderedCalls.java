@@ -45,6 +45,9 @@ public final class OrderedCalls {
     /** In the place of the length of the classes: {@link FieldNotes} come first. */
     private static final int NOTES = -1;
 
+    /** Whether there ever were any in this process. */
+    private static volatile boolean used;
+
     private final Journal journal;
     private final StateTypes types;
     private final Sender sender;
@@ -76,6 +79,16 @@ public final class OrderedCalls {
         this.journal = journal;
         this.types = types;
         this.sender = sender;
+        use();
+    }
+
+    private static void use() {
+        used = true;
+    }
+
+    /** Whether any object may have its calls ordered; in most programs no call has to ask its own. */
+    static boolean isUsed() {
+        return used;
     }
 
     // ---- for the caller

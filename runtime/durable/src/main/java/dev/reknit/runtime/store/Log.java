@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Log implements AutoCloseable {
     private final Folder folder;
     private final LogSettings settings;
+    private final long asyncDelayNanos;
     private final StoreEncryption secrets;
     private final GroupCommitQueue pending;
     private final Waiters waiters;
@@ -44,6 +45,7 @@ public final class Log implements AutoCloseable {
             Executor preparation) {
         this.folder = folder;
         this.settings = settings;
+        this.asyncDelayNanos = settings.delayNanos(Durability.ASYNC);
         this.secrets = secrets;
         this.torn = found.torn();
         firsts.addAll(found.firsts());
@@ -125,7 +127,7 @@ public final class Log implements AutoCloseable {
     public long append(int type, RecordWriter data, Durability durability) {
         Frame.checkType(type);
         boolean awaited = durability != Durability.ASYNC;
-        long position = pending.add(type, data, settings.delayNanos(durability), awaited);
+        long position = pending.add(type, data, awaited ? settings.delayNanos(durability) : asyncDelayNanos, awaited);
         if (position < 0) {
             throw ended();
         }

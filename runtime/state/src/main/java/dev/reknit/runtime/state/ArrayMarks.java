@@ -208,7 +208,9 @@ final class ArrayMarks {
 
     void clear() {
         whole = null;
-        spent.clear();
+        if (!spent.isEmpty()) {
+            spent.clear();
+        }
         if (marks.size() > KEPT) {
             marks = new IdentityHashMap<>();
         } else if (!marks.isEmpty()) {

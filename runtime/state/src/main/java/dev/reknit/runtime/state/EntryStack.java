@@ -33,6 +33,11 @@ abstract class EntryStack {
         protected void undo(UndoLog log) {}
 
         @Override
+        protected boolean isAboutState() {
+            return false;
+        }
+
+        @Override
         boolean isNeedless(UndoLog log, LogScope ending) {
             return true;
         }
@@ -152,7 +157,10 @@ abstract class EntryStack {
     final void clear() {
         int kept = referencesDone <= FEW ? referencesDone : 0;
         clearAllButKinds(kept);
-        Arrays.fill(references, kept, Math.max(referenceCount, referencesDone), null);
+        int used = Math.max(referenceCount, referencesDone);
+        if (used > kept) {
+            Arrays.fill(references, kept, used, null);
+        }
         referenceCount = 0;
         referencesDone = 0;
         numberCount = 0;

@@ -91,6 +91,15 @@ final class GraphSnapshot extends Several {
                 .forEach(each -> to.accept(each.object())));
     }
 
+    /** Tells which of the objects that somebody follows were changed; tables are left out, so no code of the application runs. */
+    void tellChanged(WrittenValues to) {
+        for (Saved<?, ?> each : independent) {
+            if (to.followsCopied(each.object()) && !each.holds()) {
+                to.changed(each.object());
+            }
+        }
+    }
+
     /** How many objects were saved. */
     int objects() {
         return objects;

@@ -45,6 +45,9 @@ final class LoggedEntries {
             Undo how = (Undo) Objects.requireNonNull(references[end - 1]);
             if (how == SnapshotUndo.SNAPSHOT) {
                 copied = true;
+                if (written != null) {
+                    ((GraphSnapshot) Objects.requireNonNull(references[first])).tellChanged(written);
+                }
             } else if (end > from && how != EntryStack.NOTHING) {
                 if (how.isOfFields) {
                     fields += digest(how, first, end - 1, (int) start, endOfNumbers - 1);
@@ -99,7 +102,7 @@ final class LoggedEntries {
             long start = numbers[endOfNumbers - 1];
             Undo how = (Undo) Objects.requireNonNull(references[end - 1]);
             int first = (int) (start >>> 32);
-            if (how != EntryStack.NOTHING) {
+            if (how.isAboutState) {
                 tell(how, first, end - 1, to);
             }
             end = first;

@@ -14,6 +14,7 @@ public abstract class Undo {
     final int apart = numbersApart();
     final int key = keyAt();
     final boolean endsWithHolder = endsWithHolder();
+    final boolean isAboutState = isAboutState();
 
     /**
      * Takes from the log what was put in, the last first, and puts it back where it was. What it
@@ -43,6 +44,11 @@ public abstract class Undo {
     /** Whether a hash of some entries is made of this one, too. */
     protected boolean isIn(Digested which) {
         return which != Digested.COLLECTIONS;
+    }
+
+    /** Whether it is worth to ask what was {@link #changed}. */
+    protected boolean isAboutState() {
+        return true;
     }
 
     /**

@@ -207,6 +207,16 @@ public final class UndoLog extends EntryStack {
         }
     }
 
+    /** A map gets a key and a value. */
+    public static void given(@Nullable Object key, @Nullable Object value) {
+        UndoLog log = current();
+        WrittenValues to = log == null ? null : log.written;
+        if (to != null) {
+            to.given(key);
+            to.given(value);
+        }
+    }
+
     // ---- objects whose fields woven code saves
 
     /** Whether an object was saved in the innermost scope, or in one that has ended within it. */

@@ -20,6 +20,12 @@ public interface WrittenValues {
     /** Whether it is to be told of the elements of an array. */
     boolean follows(Object array);
 
+    /** Whether it is to be told when an object that was copied has been changed. */
+    boolean followsCopied(Object object);
+
+    /** Such an object holds something else than its copy. */
+    void changed(Object copied);
+
     /**
      * An array has another element.
      *

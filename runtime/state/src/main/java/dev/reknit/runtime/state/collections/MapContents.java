@@ -97,12 +97,17 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Before something is put in. */
     final void note(@Nullable Object key, @Nullable Object value) {
-        noteKey(key);
-        noteValue(value);
+        UndoLog.given(key, value);
+        lookAtKey(key);
+        lookAtValue(value);
     }
 
     final void noteKey(@Nullable Object key) {
         UndoLog.given(key);
+        lookAtKey(key);
+    }
+
+    private void lookAtKey(@Nullable Object key) {
         if (key != null && key.getClass() != ownKeys) {
             boolean stable = hasStableHash(key);
             boolean copied = CopyRules.isCopied(key);
@@ -123,6 +128,10 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     final void noteValue(@Nullable Object value) {
         UndoLog.given(value);
+        lookAtValue(value);
+    }
+
+    private void lookAtValue(@Nullable Object value) {
         if (value != null && value.getClass() != ownValues) {
             if (CopyRules.isCopied(value)) {
                 foreignValues = true;
