@@ -12,9 +12,11 @@ import net.bytebuddy.utility.OpenedClassReader;
  * Has a method begin by asking whether a scope is open, and then run its other body:
  *
  * <pre>{@code
- * UndoLog log = UndoLog.current();
- * if (log != null) {
- *     return reknit$scoped$book(log, order);
+ * if (UndoLog.flag() != 0) {
+ *     UndoLog log = UndoLog.current();
+ *     if (log != null) {
+ *         return reknit$scoped$book(log, order);
+ *     }
  * }
  * }</pre>
  */
@@ -44,6 +46,9 @@ final class Prologue extends MethodVisitor {
             super.visitLineNumber(line, start);
         }
         Label outside = new Label();
+        Label body = new Label();
+        super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "flag", "()I", false);
+        super.visitJumpInsn(Opcodes.IFEQ, body);
         super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR, false);
         super.visitInsn(Opcodes.DUP);
         super.visitJumpInsn(Opcodes.IFNULL, outside);
@@ -51,7 +56,10 @@ final class Prologue extends MethodVisitor {
         super.visitInsn(method.result().getOpcode(Opcodes.IRETURN));
         super.visitLabel(outside);
         super.visitFrame(Opcodes.F_SAME1, 0, null, 1, new Object[] {Names.LOG});
-        super.visitInsn(Opcodes.POP); // keeps this frame apart from one that the method may begin with
+        super.visitInsn(Opcodes.POP);
+        super.visitLabel(body);
+        super.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+        super.visitInsn(Opcodes.NOP); // keeps this frame apart from one that the method may begin with
     }
 
     private void callScoped() {

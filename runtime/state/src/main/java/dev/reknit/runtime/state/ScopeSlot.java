@@ -99,6 +99,11 @@ final class ScopeSlot {
         }
     }
 
+    /** The flag of this thread; 0 if it is down. */
+    static int flag() {
+        return FLAGS[flag(Thread.currentThread())];
+    }
+
     /** The log that this thread writes to; null where it is in no scope. */
     static @Nullable UndoLog current() {
         Thread thread = Thread.currentThread();

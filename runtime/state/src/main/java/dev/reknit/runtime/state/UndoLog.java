@@ -94,6 +94,14 @@ public final class UndoLog extends EntryStack {
         return ScopeSlot.current();
     }
 
+    /**
+     * 0 if this thread is in no scope; else {@link #current} has to tell. Has no branch, so that the compiler learns of each woven method by itself
+     * whether it is called in scopes, and leaves out of the others all that it takes to find the log.
+     */
+    public static int flag() {
+        return ScopeSlot.flag();
+    }
+
     /** Whether this thread is in no scope, not even one that is rolled back. */
     public static boolean isOutside() {
         return LOGS.get().depth() == 0;
