@@ -137,7 +137,9 @@ class BackupTest {
         try (RandomAccessFile pack =
                 new RandomAccessFile(target.resolve("00000000000000000001.pack").toFile(), "rw")) {
             pack.seek(153);
-            pack.write(0);
+            int there = pack.read();
+            pack.seek(153);
+            pack.write(~there);
         }
         assertThat(Shelf.run("restore", target, "--to", above.resolve("again")).err())
                 .contains("but 1 of the files, such as reports/may");

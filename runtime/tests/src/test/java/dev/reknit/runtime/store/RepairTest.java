@@ -40,7 +40,9 @@ class RepairTest {
 
     private static void damage(Folder folder, String name, long at) throws Exception {
         try (DataFile file = folder.open(name)) {
-            file.write(at, ByteBuffer.wrap(new byte[] {0x55}));
+            ByteBuffer there = ByteBuffer.allocate(1);
+            assertThat(file.read(at, there)).isOne();
+            file.write(at, ByteBuffer.wrap(new byte[] {(byte) (there.get(0) ^ 0x55)}));
             file.force();
         }
     }
