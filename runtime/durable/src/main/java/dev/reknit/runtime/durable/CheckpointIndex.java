@@ -121,17 +121,17 @@ final class CheckpointIndex {
     /**
      * From where on the log is needed.
      *
-     * @param otherwise what to return if nothing of it is
+     * @param end of what the index has all of; is returned if nothing is needed
      */
-    synchronized long neededFrom(LogIndex index, long otherwise) {
-        long from = otherwise;
+    synchronized long neededFrom(LogIndex index, long end) {
+        long from = end;
         Set<Long> checkpointed = new HashSet<>();
         for (List<StoredCheckpoint> each : byObject.values()) {
             StoredCheckpoint oldest = each.get(0);
             LoggedObject logged = index.find(each.get(each.size() - 1).header().number());
             if (logged != null) {
                 checkpointed.add(logged.number());
-                if (logged.last() > oldest.position()) {
+                if (!logged.isIdleSince(oldest.position(), end)) {
                     from = Math.min(from, oldest.position() + 1);
                 }
             }

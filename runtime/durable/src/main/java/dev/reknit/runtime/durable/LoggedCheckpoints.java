@@ -85,7 +85,7 @@ final class LoggedCheckpoints implements RecordReader {
                 store.awaitDurable(
                         logged.lastCheckpoint()); // Another object with this name may have lived in this process.
             }
-            index.read(store, logged, Math.max(position + 1, logged.first()), this);
+            index.read(store, logged, logged.firstAfter(position), this);
         }
     }
 

@@ -18,6 +18,11 @@ public final class LoggedObject {
     private volatile long lastCheckpoint;
     private long entries;
 
+    /** Between these two positions it has no record, so the log may have been cut off there. Guarded by this object. */
+    private long idleAfter;
+
+    private long idleUntil;
+
     /** The entries that were given up, with the positions of their marks. A call around one on another object gives it up without the lock. */
     private final ConcurrentSkipListMap<Long, Long> aborted = new ConcurrentSkipListMap<>();
 
@@ -97,6 +102,26 @@ public final class LoggedObject {
     /** Where its first record is. */
     public long first() {
         return first;
+    }
+
+    /** From where to read the log for its records behind a position. */
+    public synchronized long firstAfter(long position) {
+        return Math.max(Math.max(position + 1, first), position >= idleAfter ? idleUntil : 0);
+    }
+
+    /**
+     * Whether it has no record behind a checkpoint. If so, {@link #firstAfter} skips the log up to a position, also when more records come.
+     *
+     * @param end all records before it have been noted
+     */
+    public synchronized boolean isIdleSince(long checkpoint, long end) {
+        long known = last;
+        if (known > checkpoint) {
+            return false;
+        }
+        idleUntil = known == idleAfter ? Math.max(idleUntil, end) : end;
+        idleAfter = known;
+        return true;
     }
 
     /** Where its last record is. */

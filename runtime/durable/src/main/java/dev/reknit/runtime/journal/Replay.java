@@ -77,7 +77,7 @@ final class Replay implements RecordReader {
      */
     ReplayResult run() {
         if (logged.last() > after) {
-            CurrentCall.ofThread().apart(() -> journal.read(logged, Math.max(after + 1, logged.first()), this));
+            CurrentCall.ofThread().apart(() -> journal.read(logged, logged.firstAfter(after), this));
         }
         return new ReplayResult(done, diverged);
     }
