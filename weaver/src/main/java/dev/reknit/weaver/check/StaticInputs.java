@@ -4,16 +4,18 @@ import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.LibraryInputs;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.Unrecorded;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
  * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters,
- * generators and thread locals change though the field is final, and sources in other classes that are not recorded.
+ * generators and thread locals change though the field is final, and sources in other classes and in libraries that are not recorded.
  */
 final class StaticInputs {
     private static final Set<String> CHANGING = Set.of(
@@ -36,6 +38,7 @@ final class StaticInputs {
 
     static void check(Subject at, Problems problems) {
         CodeUses code = new CodeUses(at.index());
+        Predicate<String> isLibrary = CallGraph.ofLibraries(at.type());
         Use root = new Use(
                 false, at.type().name(), at.guarded().name(), at.guarded().descriptor());
         for (Use method : CallGraph.reach(at.index(), code, at.type(), List.of(root), List.of())) {
@@ -47,6 +50,9 @@ final class StaticInputs {
                             "uses the static field " + Surroundings.simpleName(each.owner()) + "." + each.name()
                                     + ", which is no part of the object and may hold something else when the call is run again; make it a field of"
                                     + " the object, or let the caller pass what it needs");
+                } else if (isLibrary.test(each.owner())) {
+                    LibraryInputs.of(at.index(), code, each)
+                            .ifPresent(input -> warnOfLibrary(at, each, input, problems));
                 } else if (!each.isField() && !owner.equals(at.type().name())) {
                     Unrecorded.source(each.owner(), each.name(), each.descriptor())
                             .map(source -> source + " in " + Surroundings.simpleName(owner))
@@ -54,6 +60,16 @@ final class StaticInputs {
                 }
             }
         }
+    }
+
+    private static void warnOfLibrary(Subject at, Use use, String input, Problems problems) {
+        String type = Surroundings.simpleName(use.owner());
+        String used = use.name().equals("<init>") ? "new " + type : type + "." + use.name();
+        problems.warning(
+                at,
+                "uses " + used + (use.isField() ? "" : "(…)") + ", which may ask for " + input
+                        + ". Libraries are not recorded, so it may give something else when the call is run again; let the caller ask,"
+                        + " and pass what it got");
     }
 
     private static boolean isChangingStatic(Subject at, Use use) {

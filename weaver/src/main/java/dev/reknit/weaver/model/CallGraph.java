@@ -2,19 +2,22 @@ package dev.reknit.weaver.model;
 
 import dev.reknit.weaver.model.CodeUses.Use;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Opcodes;
 
 /**
- * The methods of its {@link Application} that some methods of a durable class may lead to, by rapid type analysis (Bacon and Sweeney, 1996): a call leads to
- * the method that it names, and to those that override it in the classes of which there are objects. Other durable objects are not entered. For one thread.
+ * The methods that some methods may lead to, by rapid type analysis (Bacon and Sweeney, 1996): a call leads to the method that it names, and to those that
+ * override it in the classes of which there are objects. The nearest come first. For one thread.
  */
 public final class CallGraph {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
@@ -22,11 +25,14 @@ public final class CallGraph {
     /** Keeps the start of a program quick, whatever it is made of. */
     private static final int MOST_METHODS = 20_000;
 
+    /** The same for each call of a library. What it finds further away is mostly the seed of a hash table, or the age of a cache. */
+    private static final int MOST_OF_LIBRARY = 60;
+
     private final ClassIndex index;
     private final CodeUses code;
-    private final ClassModel durable;
-    private final Application application;
-    private final String outermost;
+    private final Predicate<String> within;
+    private final Predicate<ClassModel> entered;
+    private final int most;
 
     private final Set<Use> reached = new LinkedHashSet<>();
     private final Queue<Use> ahead = new ArrayDeque<>();
@@ -37,23 +43,26 @@ public final class CallGraph {
     /** The classes of which there are objects, by themselves and by each of their supertypes. */
     private final Map<String, Set<String>> made = new HashMap<>();
 
-    private CallGraph(ClassIndex index, CodeUses code, ClassModel durable) {
+    private CallGraph(
+            ClassIndex index, CodeUses code, Predicate<String> within, Predicate<ClassModel> entered, int most) {
         this.index = index;
         this.code = code;
-        this.durable = durable;
-        this.outermost = Objects.requireNonNullElse(durable.nest().host(), durable.name());
-        this.application = Application.of(durable.name());
+        this.within = within;
+        this.entered = entered;
+        this.most = most;
     }
 
     /**
-     * The methods, each with the class that declares it; those that it began with are among them.
+     * Those of its {@link Application} that methods of a durable class lead to, each with the class that declares it; those that it began with are among
+     * them. Other durable objects are not entered.
      *
      * @param roots methods of the durable class, or of its superclasses
      * @param state the internal names of the classes of which there may be objects before they are called
      */
     public static Set<Use> reach(
             ClassIndex index, CodeUses code, ClassModel durable, Collection<Use> roots, Collection<String> state) {
-        CallGraph graph = new CallGraph(index, code, durable);
+        CallGraph graph = new CallGraph(
+                index, code, ofApplication(durable), type -> !isAnotherDurable(index, type, durable), MOST_METHODS);
         graph.made(durable.name());
         state.forEach(graph::made);
         roots.forEach(graph::call);
@@ -63,8 +72,61 @@ public final class CallGraph {
         return graph.reached;
     }
 
-    private boolean isOfApplication(String type) {
-        return application.has(type) || type.equals(outermost) || type.startsWith(outermost + "$");
+    /** Those that may have a part in the result of a call of a library: methods that return nothing are not entered. */
+    static Set<Use> behindResult(ClassIndex index, CodeUses code, Use call) {
+        CallGraph graph = new CallGraph(index, code, CallGraph::isForeign, type -> true, MOST_OF_LIBRARY);
+        graph.made(call.owner());
+        graph.call(call);
+        for (Use next = graph.ahead.poll(); next != null; next = graph.ahead.poll()) {
+            for (Use each : code.of(next)) {
+                if (each.isField()) {
+                    graph.initialize(each);
+                } else if (givesValue(each)) {
+                    graph.call(each);
+                }
+            }
+        }
+        return graph.reached;
+    }
+
+    /** Whether a call gives anything. */
+    static boolean givesValue(Use call) {
+        return call.name().equals("<init>") || !call.descriptor().endsWith(")V");
+    }
+
+    /** Tells the classes of libraries from those of a durable class's application, of the platform and of Reknit, by their internal names. */
+    public static Predicate<String> ofLibraries(ClassModel durable) {
+        return ofApplication(durable).negate().and(CallGraph::isForeign);
+    }
+
+    private static boolean isForeign(String type) {
+        return !RawClassFile.isPlatform(type) && !type.startsWith("dev/reknit/") && !type.startsWith("[");
+    }
+
+    private static Predicate<String> ofApplication(ClassModel durable) {
+        String outermost = Objects.requireNonNullElse(durable.nest().host(), durable.name());
+        Application application = Application.of(durable.name());
+        return type -> application.has(type) || type.equals(outermost) || type.startsWith(outermost + "$");
+    }
+
+    /** A static field may have any object that the initializer of its class makes. What that calls for it, since the field before, is followed. */
+    private void initialize(Use field) {
+        if (!within.test(field.owner())) {
+            return;
+        }
+        List<Use> calls = new ArrayList<>();
+        for (Use each : code.of(new Use(false, field.owner(), "<clinit>", "()V"))) {
+            if (each.name().equals("<init>")) {
+                made(each.owner());
+            }
+            if (each.equals(field) && field.descriptor().startsWith("L")) {
+                calls.forEach(this::call);
+            } else if (each.isField() && each.owner().equals(field.owner())) {
+                calls.clear();
+            } else if (!each.isField() && givesValue(each)) {
+                calls.add(each);
+            }
+        }
     }
 
     private void call(Use call) {
@@ -75,7 +137,7 @@ public final class CallGraph {
                 .add(call)) {
             enter(call.owner(), call, new HashSet<>());
             made.getOrDefault(call.owner(), Set.of()).forEach(each -> enter(each, call, new HashSet<>()));
-            if (isOfApplication(call.owner())) {
+            if (within.test(call.owner())) {
                 index.find(call.owner()).ifPresent(this::knownSubclasses);
             }
         }
@@ -88,7 +150,7 @@ public final class CallGraph {
     }
 
     private void made(String type) {
-        if (isOfApplication(type) && !made.getOrDefault(type, Set.of()).contains(type)) {
+        if (within.test(type) && !made.getOrDefault(type, Set.of()).contains(type)) {
             made(type, type);
             index.find(type).ifPresent(this::knownSubclasses);
         }
@@ -104,13 +166,13 @@ public final class CallGraph {
     /** Enters the method that a class declares or inherits; whether there is one. */
     private boolean enter(String name, Use call, Set<String> passed) {
         ClassModel type =
-                isOfApplication(name) && passed.add(name) ? index.find(name).orElse(null) : null;
-        if (type == null || isAnotherDurable(type)) {
+                within.test(name) && passed.add(name) ? index.find(name).orElse(null) : null;
+        if (type == null || !entered.test(type)) {
             return false;
         }
         if (type.method(call.name(), call.descriptor()).isPresent()) {
             Use method = new Use(false, name, call.name(), call.descriptor());
-            if (reached.size() < MOST_METHODS && reached.add(method)) {
+            if (reached.size() < most && reached.add(method)) {
                 ahead.add(method);
             }
             return true;
@@ -120,7 +182,7 @@ public final class CallGraph {
                 || type.interfaces().stream().anyMatch(each -> enter(each, call, passed));
     }
 
-    private boolean isAnotherDurable(ClassModel type) {
+    private static boolean isAnotherDurable(ClassIndex index, ClassModel type, ClassModel durable) {
         return index.annotation(type, CHECKPOINTED).isPresent()
                 && !index.isSubtype(durable.name(), type.name()).orElse(false);
     }

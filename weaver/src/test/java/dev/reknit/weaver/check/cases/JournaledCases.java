@@ -1,5 +1,7 @@
 package dev.reknit.weaver.check.cases;
 
+import com.acme.Library;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
@@ -440,6 +442,68 @@ final class JournaledCases {
         @Journaled
         void byConstant() {
             last += Counters.name(1).length();
+        }
+    }
+
+    @Checkpointed
+    static class WithLibraries {
+        private static final String OF_LIBRARY =
+                ". Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got";
+
+        private long last;
+
+        @Journaled
+        @Expect("warning: @Journaled: uses Library.token(…), which may ask for chance" + OF_LIBRARY)
+        void byChance() {
+            last = Library.token();
+        }
+
+        @Journaled
+        @Expect("warning: @Journaled: uses Library.now(…), which may ask for the time" + OF_LIBRARY)
+        void byClockBehindAnInterface() {
+            last = Library.now();
+        }
+
+        @Journaled
+        @Expect("warning: @Journaled: uses Library.serial(…), which may ask for the time" + OF_LIBRARY)
+        void byLambdaOfAConstant() {
+            last = Library.serial();
+        }
+
+        @Journaled
+        @Expect("warning: @Journaled: uses new Stamp(…), which may ask for the time" + OF_LIBRARY)
+        void byConstructor() {
+            last = new Library.Stamp().millis();
+        }
+
+        @Journaled
+        @Expect("warning: @Journaled: uses Library.token(…), which may ask for chance" + OF_LIBRARY)
+        void byHelper() {
+            last = Tokens.next();
+        }
+
+        @Journaled
+        void byOwnGenerator() {
+            last = Library.token(new Random());
+        }
+
+        @Journaled
+        void byWhatOnlyLogsTheTime() {
+            Library.log();
+            last = Library.twice(last);
+        }
+
+        @Journaled
+        void byMapperWithASeed() {
+            last = new ObjectMapper().hashCode();
+        }
+    }
+
+    static final class Tokens {
+        private Tokens() {}
+
+        static long next() {
+            return Library.token();
         }
     }
 }

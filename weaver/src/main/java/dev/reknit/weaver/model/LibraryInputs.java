@@ -1,0 +1,87 @@
+package dev.reknit.weaver.model;
+
+import dev.reknit.weaver.model.CodeUses.Use;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds out whether what a method of a library gives is made of the time or of chance. Libraries are not woven, so nothing records that. */
+public final class LibraryInputs {
+    private static final String TIME = "the time";
+    private static final String CHANCE = "chance";
+
+    private static final Set<String> CLOCKS = Set.of(
+            "java/lang/System.currentTimeMillis()J",
+            "java/lang/System.nanoTime()J",
+            "java/time/Clock.millis()J",
+            "java/time/Clock.instant()Ljava/time/Instant;",
+            "java/util/Date.<init>()V");
+
+    private static final Set<String> DICE = Set.of(
+            "java/lang/Math.random()D",
+            "java/lang/StrictMath.random()D",
+            "java/util/UUID.randomUUID()Ljava/util/UUID;",
+            "java/util/Collections.shuffle(Ljava/util/List;)V");
+
+    private static final Set<String> GENERATORS = Set.of(
+            "java/util/Random",
+            "java/util/SplittableRandom",
+            "java/util/concurrent/ThreadLocalRandom",
+            "java/util/random/RandomGenerator",
+            "java/security/SecureRandom");
+
+    /** Code that draws from Kotlin's generator names this, whichever method it calls then. */
+    private static final Use KOTLIN =
+            new Use(true, "kotlin/random/Random", "Default", "Lkotlin/random/Random$Default;");
+
+    /** Beginnings of names: these ask the time for a hash table, a cache or a meter, and not for what a program keeps. */
+    private static final List<String> INNOCENT = List.of(
+            "com/fasterxml/jackson/",
+            "tools/jackson/",
+            "com/github/benmanes/caffeine/",
+            "io/micrometer/",
+            "org/apache/commons/lang3/time/DateFormatUtils",
+            "org/apache/commons/lang3/time/FastDateFormat",
+            "kotlin/random/");
+
+    private LibraryInputs() {}
+
+    /** Which of the two the use of a library is seen to lead to, in words; empty if to neither. A generator that the caller passes is the caller's affair. */
+    public static Optional<String> of(ClassIndex index, CodeUses code, Use call) {
+        if (call.equals(KOTLIN)) {
+            return Optional.of(CHANCE);
+        }
+        if (call.isField() || !CallGraph.givesValue(call) || isInnocent(call)) {
+            return Optional.empty();
+        }
+        boolean isGivenGenerator = GENERATORS.stream().anyMatch(call.descriptor()::contains);
+        for (Use method : CallGraph.behindResult(index, code, call)) {
+            for (Use each : code.of(method)) {
+                if (isOfTime(each)) {
+                    return Optional.of(TIME);
+                }
+                if (!isGivenGenerator && isOfChance(each)) {
+                    return Optional.of(CHANCE);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Joda-Time takes null for now wherever it is given a time. */
+    private static boolean isInnocent(Use call) {
+        return INNOCENT.stream().anyMatch(call.owner()::startsWith)
+                || call.descriptor().contains("Lorg/joda/time/Readable")
+                || (call.owner().startsWith("org/joda/") && call.descriptor().startsWith("(Ljava/lang/Object;"));
+    }
+
+    private static boolean isOfTime(Use use) {
+        return CLOCKS.contains(use.owner() + "." + use.member())
+                || (use.owner().startsWith("java/time/") && use.name().equals("now"));
+    }
+
+    private static boolean isOfChance(Use use) {
+        return DICE.contains(use.owner() + "." + use.member())
+                || (GENERATORS.contains(use.owner()) && use.name().startsWith("next"));
+    }
+}
