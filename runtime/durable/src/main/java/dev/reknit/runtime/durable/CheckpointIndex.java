@@ -131,7 +131,7 @@ final class CheckpointIndex {
             LoggedObject logged = index.find(each.get(each.size() - 1).header().number());
             if (logged != null) {
                 checkpointed.add(logged.number());
-                if (!logged.isIdleSince(oldest.position(), end)) {
+                if (!logged.skipIfIdleSince(oldest.position(), end)) {
                     from = Math.min(from, oldest.position() + 1);
                 }
             }

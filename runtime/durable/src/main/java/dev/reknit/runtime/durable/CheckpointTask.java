@@ -82,7 +82,7 @@ final class CheckpointTask {
      */
     void run() {
         if (durable.state() != DurableObject.State.READY) {
-            throw new IllegalStateException("No checkpoint of " + durable + " is written: " + whyNot());
+            throw notReady();
         }
         if (!needed && durable.measures().changes() == 0 && !unsaved.mayHaveChanged()) {
             return;
@@ -90,6 +90,10 @@ final class CheckpointTask {
         long start = clock.nanoTime();
         if (!waitForCalls()) {
             throw busy();
+        }
+        if (durable.state() != DurableObject.State.READY) { // The call that was waited for may have closed it.
+            durable.lock().unlock();
+            throw notReady();
         }
         try {
             if (take()) {
@@ -147,12 +151,13 @@ final class CheckpointTask {
         throw failure;
     }
 
-    private String whyNot() {
-        return switch (durable.state()) {
+    private IllegalStateException notReady() {
+        String why = switch (durable.state()) {
             case WAITING -> DurableObject.NOT_RECOVERED;
             case FAILED -> DurableObject.FAILED;
             default -> durable.ending();
         };
+        return new IllegalStateException("No checkpoint of " + durable + " is written: " + why);
     }
 
     /**

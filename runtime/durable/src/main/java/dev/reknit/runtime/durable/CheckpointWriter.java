@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +20,10 @@ final class CheckpointWriter {
 
     private final ThreadPoolExecutor executor;
     private volatile @Nullable Thread thread;
+    private volatile @Nullable Writing writing;
+
+    /** The checkpoint that the thread is at. Its end is not the future that a program gets, which that may cancel. */
+    private record Writing(DurableObject of, CompletableFuture<@Nullable Void> end) {}
 
     CheckpointWriter(String store) {
         executor = IoThread.pool("reknit-checkpoints " + store, 1);
@@ -38,6 +43,38 @@ final class CheckpointWriter {
         return done;
     }
 
+    /** The same for a task that writes a checkpoint of an object, unless it finds that closed. */
+    CompletableFuture<@Nullable Void> submit(DurableObject of, Runnable checkpoint) {
+        return submit(() -> {
+            Writing now = new Writing(of, new CompletableFuture<>());
+            writing = now;
+            try {
+                checkpoint.run();
+            } finally {
+                writing = null;
+                now.end().complete(null);
+            }
+        });
+    }
+
+    /**
+     * Returns when no checkpoint is written of an object that has given up its identity. That would delete files which the next object with it reads, or
+     * builds on.
+     *
+     * @throws dev.reknit.CheckpointDeadlockException if the writer waits for this thread
+     */
+    void awaitClosedObjects() {
+        Writing now = writing;
+        if (now != null && now.of().state() == DurableObject.State.CLOSED && !isThisThread()) {
+            awaitEnd(now.end());
+        }
+    }
+
+    /** Whether it is the one that asks, as in a listener. */
+    boolean isThisThread() {
+        return thread == Thread.currentThread();
+    }
+
     /**
      * Returns when a task that was submitted has ended, in whichever way; at once for another future. An interrupt is kept.
      *
@@ -46,6 +83,27 @@ final class CheckpointWriter {
     static void await(CompletableFuture<?> future) {
         if (future instanceof Submitted submitted) {
             submitted.await();
+        }
+    }
+
+    private void awaitEnd(CompletableFuture<?> task) {
+        boolean interrupted = false;
+        try (Waiter waiter = Waiter.begin(() -> task.isDone() ? null : thread, () -> "waits for a store")) {
+            while (!task.isDone()) {
+                try {
+                    var unused = task.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                } catch (TimeoutException late) {
+                    waiter.check("call Checkpoints after you have let go of that lock, or use Checkpoints.request");
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                } catch (ExecutionException | CancellationException ended) {
+                    return;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -64,7 +122,9 @@ final class CheckpointWriter {
 
         void run() {
             try {
-                if (!isCancelled()) {
+                if (isCancelled()) {
+                    task.set(null);
+                } else {
                     Objects.requireNonNull(task.getAndSet(null)).run();
                     complete(null);
                 }
@@ -74,24 +134,7 @@ final class CheckpointWriter {
         }
 
         void await() {
-            boolean interrupted = false;
-            try (Waiter waiter = Waiter.begin(() -> isDone() ? null : thread, () -> "waits for a store")) {
-                while (!isDone()) {
-                    try {
-                        var unused = get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-                    } catch (TimeoutException late) {
-                        waiter.check("call Checkpoints after you have let go of that lock, or use Checkpoints.request");
-                    } catch (InterruptedException e) {
-                        interrupted = true;
-                    } catch (ExecutionException failed) {
-                        return;
-                    }
-                }
-            } finally {
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            }
+            awaitEnd(this);
         }
     }
 }

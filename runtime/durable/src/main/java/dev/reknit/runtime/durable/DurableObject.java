@@ -74,6 +74,9 @@ final class DurableObject implements JournalOwner {
     /** The oldest checkpoint when the log was last pruned for it. For the thread that writes checkpoints. */
     private @Nullable StoredCheckpoint prunedFor;
 
+    /** The checkpoint that was asked for last. */
+    private volatile @Nullable CompletableFuture<?> requested;
+
     /** The names that its state was saved under before it had this one. */
     private List<String> past = List.of();
 
@@ -236,6 +239,11 @@ final class DurableObject implements JournalOwner {
     }
 
     @Override
+    public void beginsAwaited() {
+        earlyReads.beginsAwaited();
+    }
+
+    @Override
     public void willAwait(long position) {
         earlyReads.willAwait(position);
     }
@@ -352,8 +360,8 @@ final class DurableObject implements JournalOwner {
         }
 
         @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return null;
+        protected boolean isAboutState() {
+            return false;
         }
 
         @Override
@@ -488,7 +496,18 @@ final class DurableObject implements JournalOwner {
         if (self == null || !needed && !used && store.store().isStandby()) {
             return CompletableFuture.completedFuture(null);
         }
-        return store.submit(() -> new CheckpointTask(this, self, reason, needed).run());
+        CompletableFuture<@Nullable Void> written = store.writer().submit(this, () -> {
+            new CheckpointTask(this, self, reason, needed).run();
+            Reference.reachabilityFence(self);
+        });
+        requested = written;
+        return written;
+    }
+
+    /** Whether another thread is still to write a checkpoint, and refers to the object until then. */
+    boolean isRequested() {
+        CompletableFuture<?> last = requested;
+        return last != null && !last.isDone() && !store.writer().isThisThread();
     }
 
     /**
@@ -525,7 +544,8 @@ final class DurableObject implements JournalOwner {
         String why = identity + " was released; construct another object, which goes on from what this one was";
         fence(why);
         try {
-            if (state == State.READY && (hold.isHolding() || unsaved.mayHaveChanged() || isFarBehind())) {
+            if (state == State.READY
+                    && (hold.isHolding() || unsaved.mayHaveChanged() || isFarBehind() || isRequested())) {
                 Checkpoints.join(request(CheckpointReason.RELEASED, false));
             }
         } catch (Throwable unsaved) {

@@ -243,6 +243,10 @@ final class DurableStore implements Viewed {
         return writer.submit(task);
     }
 
+    CheckpointWriter writer() {
+        return writer;
+    }
+
     /** Takes up a checkpoint that was written. */
     void written(StoredCheckpoint generation) {
         checkpointIndex.add(generation);

@@ -146,6 +146,7 @@ final class Durables {
         }
         durable.lock().lock();
         try {
+            store.writer().awaitClosedObjects();
             durable.listen(store.resolver().begin(identity, type.formerNames()));
             store.unclaimed().claim(type, identity);
             if (replicas != null) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call gives up the lock of its object before its entry is safe, so that the next ones share the sync. Meanwhile others can read what a crash would take
  * back. Calls whose {@linkplain Answer answer} has to be safe wait for that entry. Other reads do not, or each would take a sync while somebody writes: the
- * log tells of the first.
+ * log tells of the first, and of the first that takes no lock and meets the call itself.
  */
 final class EarlyReads {
     private final DurableObject durable;
@@ -31,9 +31,19 @@ final class EarlyReads {
     /** Not volatile: the store tells once, however many ask it to. */
     private boolean told;
 
+    private boolean toldOfOverlap;
+
+    /** Whether who holds the lock is in a journaled call that is to wait for its record. Readers look without the lock, and may miss a short one. */
+    private boolean inAwaitedCall;
+
     EarlyReads(DurableObject durable, Store store) {
         this.durable = durable;
         this.store = store;
+    }
+
+    /** Who holds the lock begins a journaled call that is to wait for its record. */
+    void beginsAwaited() {
+        inAwaitedCall = true;
     }
 
     /** Who holds the lock has appended a record, and will wait for it without the lock. */
@@ -52,6 +62,7 @@ final class EarlyReads {
         boolean asks = !holderAwaits && answer != Answer.JOURNALED && !(answer == Answer.VOID && holderChanged);
         holderAwaits = false;
         holderChanged = false;
+        inAwaitedCall = false;
         if (asks && answer == Answer.SAFE && isAhead()) {
             UndoLog.afterScopes(await);
         } else if (asks && !told && isAhead()) {
@@ -64,9 +75,14 @@ final class EarlyReads {
         InstanceLock lock = InstanceLock.of(self);
         if (lock.listener() instanceof DurableObject durable) {
             EarlyReads reads = durable.earlyReads();
-            // While a call goes on, it may be a part of that, also on another thread as in a parallel stream.
-            if (!reads.told && reads.isAhead() && !lock.isLocked()) {
-                reads.tell(reader());
+            if (!lock.isLocked()) {
+                if (!reads.told && reads.isAhead()) {
+                    reads.tell(reader());
+                }
+            } else if (!reads.toldOfOverlap
+                    && !lock.isHeldByCurrentThread()
+                    && (reads.inAwaitedCall || lock.isHeldByUnit())) {
+                reads.tellOfOverlap(reader());
             }
         }
     }
@@ -93,6 +109,19 @@ final class EarlyReads {
                     .notice((reader == null ? "A method" : reader) + " has read " + durable
                             + " before a call of another thread was safe, so a crash can take back what it saw. Where"
                             + " that matters, annotate the methods that read with @Checkpointed: they wait then");
+        }
+    }
+
+    /** Nobody can tell whether the reader is a part of the call, as in a parallel stream. */
+    private void tellOfOverlap(@Nullable Site reader) {
+        toldOfOverlap = true;
+        if (durable.store()
+                .isFirst("reads during calls of " + durable.identity().name())) {
+            durable.store()
+                    .notice((reader == null ? "A method" : reader) + " has read " + durable
+                            + " during a call of another thread, so a failure or a crash can take back what it saw. That is"
+                            + " harmless if the call itself has it read, as by a parallel stream. Otherwise, where it matters,"
+                            + " annotate the methods that read with @Checkpointed: they wait then");
         }
     }
 

@@ -167,7 +167,7 @@ final class Hold {
      * @return whether it is let go
      */
     boolean saveNow() {
-        if (isHolding()) {
+        if (isHolding() || durable.isRequested()) {
             try {
                 if (endLooks()) {
                     await(look());

@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Of a checkpoint in the log that was written within calls that go on: it is no good any more if one of them is taken back. */
 final class LoggedCheckpointUndo extends Undo {
@@ -35,8 +34,8 @@ final class LoggedCheckpointUndo extends Undo {
     }
 
     @Override
-    protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-        return null;
+    protected boolean isAboutState() {
+        return false;
     }
 
     @Override

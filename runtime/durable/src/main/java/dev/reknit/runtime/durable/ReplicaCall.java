@@ -514,8 +514,8 @@ final class ReplicaCall {
         }
 
         @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return null;
+        protected boolean isAboutState() {
+            return false;
         }
 
         @Override

@@ -296,6 +296,9 @@ public final class JournalGate {
             if (!objects.isEmpty()) {
                 given = objects;
             }
+            if (method.durability() != Durability.ASYNC) {
+                owner.beginsAwaited();
+            }
             begin();
         }
 

@@ -37,6 +37,9 @@ public interface JournalOwner extends StateOwner {
     /** The call has failed, so they need not. */
     default void forgetReferred() {}
 
+    /** Who holds the object's lock begins a call that returns only when it is safe. */
+    default void beginsAwaited() {}
+
     /** A record of the object was appended, and who holds its lock will give that up before it waits until the record is safe. */
     default void willAwait(long position) {}
 

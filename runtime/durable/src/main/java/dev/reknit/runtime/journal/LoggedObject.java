@@ -110,11 +110,12 @@ public final class LoggedObject {
     }
 
     /**
-     * Whether it has no record behind a checkpoint. If so, {@link #firstAfter} skips the log up to a position, also when more records come.
+     * If it has no record behind a checkpoint, {@link #firstAfter} skips the log up to a position from now on, also when more records come.
      *
      * @param end all records before it have been noted
+     * @return whether it has none
      */
-    public synchronized boolean isIdleSince(long checkpoint, long end) {
+    public synchronized boolean skipIfIdleSince(long checkpoint, long end) {
         long known = last;
         if (known > checkpoint) {
             return false;

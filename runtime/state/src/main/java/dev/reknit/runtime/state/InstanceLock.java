@@ -147,8 +147,8 @@ public final class InstanceLock extends ReentrantLock {
         }
 
         @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return null;
+        protected boolean isAboutState() {
+            return false;
         }
 
         @Override
@@ -276,6 +276,11 @@ public final class InstanceLock extends ReentrantLock {
     @Nullable
     HeldLocks holder() {
         return holder;
+    }
+
+    /** Whether an atomic unit has it. */
+    public boolean isHeldByUnit() {
+        return holder != null;
     }
 
     /** A unit has it from now on, or has it no more. To be called with the lock held. */

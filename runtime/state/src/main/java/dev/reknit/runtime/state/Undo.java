@@ -46,7 +46,7 @@ public abstract class Undo {
         return which != Digested.COLLECTIONS;
     }
 
-    /** Whether it is worth to ask what was {@link #changed}. */
+    /** Whether its entries are about any state, so that it is asked what was {@link #changed}. */
     protected boolean isAboutState() {
         return true;
     }
@@ -56,7 +56,7 @@ public abstract class Undo {
      *
      * @param first the reference that was put in first; null if there is none
      * @param last the one that was put in last
-     * @return null for an entry that is about no state; {@link Several} objects; this itself where it cannot tell
+     * @return the object; {@link Several} objects; this itself where it cannot tell
      */
     protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
         return first instanceof TrackedCollection ? first : this;

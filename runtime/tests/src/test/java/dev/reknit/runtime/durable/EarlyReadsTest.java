@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What another thread learns of an object between the end of a call and the sync of its entry. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EarlyReadsTest {
+    /** Is run when a seat has been taken, within the call. Each test has a thread of its own. */
+    private static final ThreadLocal<Runnable> ADDED = ThreadLocal.withInitial(() -> () -> {});
+
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Pausing store = new Pausing(World.open(disk.open()));
 
@@ -81,6 +84,7 @@ class EarlyReadsTest {
                 throw new IllegalStateException(seat + " is taken");
             }
             count++;
+            ADDED.get().run();
         }
 
         @Checkpointed
@@ -233,13 +237,43 @@ class EarlyReadsTest {
     }
 
     @Test
-    void readByAHelperOfACall_isNotTold() {
+    void readByAHelperOfACall_isToldToBeHarmless() {
         try (World world = new World(store)) {
             Hall hall = warm();
             assertThat(store.isSafeAfter(
                             () -> hall.take("A1"),
                             () -> assertThat(hall.takeAndCount("B1")).isEqualTo(3)))
                     .isTrue();
+            assertThat(notices(world)).singleElement().asString().contains("harmless if the call itself has it read");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void readDuringTheBodyOfACall_isToldOnce(Writer writer) {
+        try (World world = new World(store)) {
+            Hall hall = warm();
+            ADDED.set(() -> CompletableFuture.supplyAsync(hall::count).join());
+            writer.call.accept(hall);
+            hall.take("A2");
+            assertThat(notices(world))
+                    .singleElement()
+                    .asString()
+                    .contains("Hall", "count() has read ", "during a call of another thread", "@Checkpointed");
+        }
+    }
+
+    @Test
+    void readDuringACallThatAsksForNoSync_orByTheCallItself_isNotTold() {
+        try (World world = new World(store)) {
+            Hall hall = warm();
+            ADDED.set(hall::count);
+            hall.take("A1");
+            hall.takeAtomically("A2");
+            assertThatThrownBy(() -> hall.take("A1")).hasMessage("A1 is taken");
+            ADDED.set(() -> CompletableFuture.supplyAsync(hall::count).join());
+            hall.takeAsync("B1");
+            hall.takeUnjournaled("B2");
             assertThat(notices(world)).isEmpty();
         }
     }

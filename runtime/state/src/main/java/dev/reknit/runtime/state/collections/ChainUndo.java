@@ -101,8 +101,8 @@ abstract class ChainUndo extends CollectionUndo {
         }
 
         @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return null;
+        protected boolean isAboutState() {
+            return false;
         }
     }
 

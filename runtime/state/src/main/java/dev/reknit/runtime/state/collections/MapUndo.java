@@ -121,8 +121,8 @@ abstract class MapUndo extends CollectionUndo {
         }
 
         @Override
-        protected @Nullable Object changed(@Nullable Object first, @Nullable Object last) {
-            return null;
+        protected boolean isAboutState() {
+            return false;
         }
 
         @Override
