@@ -14,9 +14,6 @@ final class AtomicCheck implements Check {
     /** Has databases take part. */
     private static final String JOINS = "dev/reknit/jdbc/AtomicDataSource";
 
-    private static final Set<String> OF_STAGES = Set.of("runAsync", "supplyAsync");
-    private static final Set<String> OF_EXECUTORS = Set.of("execute", "submit", "invokeAll", "invokeAny");
-
     @Override
     public void check(Subject subject, Problems problems) {
         MethodModel method = subject.guarded();
@@ -46,17 +43,6 @@ final class AtomicCheck implements Check {
         warnOfOutside(subject, problems);
     }
 
-    /** Whether a method of the platform has other threads do something. */
-    private static boolean isForOthers(String owner, String name) {
-        return name.equals("parallelStream")
-                || (owner.startsWith("java/util/stream/") && name.equals("parallel"))
-                || (owner.equals("java/lang/Thread") && name.equals("start"))
-                || (owner.equals("java/util/concurrent/CompletableFuture") && OF_STAGES.contains(name))
-                || (owner.startsWith("java/util/concurrent/")
-                        && owner.contains("Execut")
-                        && OF_EXECUTORS.contains(name));
-    }
-
     private static void checkAlone(Subject subject, MethodModel method, Problems problems) {
         if (method.annotation(JournaledCheck.ANNOTATION).isPresent()) {
             problems.error(
@@ -75,13 +61,11 @@ final class AtomicCheck implements Check {
     /** Other threads do not take part, and databases only if they are told to. */
     private static void warnOfOutside(Subject subject, Problems problems) {
         Set<String> databases = new TreeSet<>();
-        Set<String> threads = new TreeSet<>();
+        Set<String> threads = OtherThreads.calls(subject);
         Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
             String shown = owner.substring(owner.lastIndexOf('/') + 1);
             if (owner.startsWith("java/sql/") && name.startsWith("execute")) {
                 databases.add(shown + "." + name + "(…)");
-            } else if (isForOthers(owner, name)) {
-                threads.add(shown + "." + name + "(…)");
             }
         });
         if (!threads.isEmpty()) {

@@ -41,9 +41,13 @@ final class StaticInputs {
         Predicate<String> isLibrary = CallGraph.ofLibraries(at.type());
         Use root = new Use(
                 false, at.type().name(), at.guarded().name(), at.guarded().descriptor());
+        Set<String> threads = OtherThreads.calls(at);
         for (Use method : CallGraph.reach(at.index(), code, at.type(), List.of(root), List.of())) {
             String owner = method.owner();
             for (Use each : code.of(method)) {
+                if (!threads.isEmpty()) {
+                    LibraryInputs.ofPlatform(each).ifPresent(input -> warnOfThreads(at, threads, input, problems));
+                }
                 if (each.isField() && isChangingStatic(at, each)) {
                     problems.warning(
                             at,
@@ -60,6 +64,13 @@ final class StaticInputs {
                 }
             }
         }
+    }
+
+    private static void warnOfThreads(Subject at, Set<String> threads, String input, Problems problems) {
+        problems.warning(
+                at,
+                "asks for " + input + ", and hands work to other threads by " + String.join(", ", threads)
+                        + ". What those get is not recorded, and is something else when the call is run again; ask in this thread");
     }
 
     private static void warnOfLibrary(Subject at, Use use, String input, Problems problems) {

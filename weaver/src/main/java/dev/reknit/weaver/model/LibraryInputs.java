@@ -41,6 +41,7 @@ public final class LibraryInputs {
             "com/github/benmanes/caffeine/",
             "io/micrometer/",
             "org/apache/commons/lang3/time/DateFormatUtils",
+            "org/apache/commons/lang3/time/DateUtils",
             "org/apache/commons/lang3/time/FastDateFormat",
             "kotlin/random/");
 
@@ -66,6 +67,11 @@ public final class LibraryInputs {
             }
         }
         return Optional.empty();
+    }
+
+    /** The same for a use of the platform. */
+    public static Optional<String> ofPlatform(Use use) {
+        return isOfTime(use) ? Optional.of(TIME) : Optional.of(CHANCE).filter(any -> isOfChance(use));
     }
 
     /** Joda-Time takes null for now wherever it is given a time. */

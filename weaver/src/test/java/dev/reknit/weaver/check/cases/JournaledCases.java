@@ -499,6 +499,27 @@ final class JournaledCases {
         }
     }
 
+    @Checkpointed
+    static class WithThreads {
+        private double sum;
+
+        @Journaled
+        @Expect(
+                "warning: @Journaled: asks for chance, and hands work to other threads by IntStream.parallel(…). What those get is not"
+                        + " recorded, and is something else when the call is run again; ask in this thread")
+        void draw() {
+            sum = IntStream.range(0, 9)
+                    .parallel()
+                    .mapToDouble(any -> Math.random() + Math.random())
+                    .sum();
+        }
+
+        @Journaled
+        void compute() {
+            sum = IntStream.range(0, 9).parallel().sum();
+        }
+    }
+
     static final class Tokens {
         private Tokens() {}
 

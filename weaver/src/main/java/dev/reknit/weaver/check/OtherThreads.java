@@ -1,0 +1,34 @@
+package dev.reknit.weaver.check;
+
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Where a method hands work to other threads. */
+final class OtherThreads {
+    private static final Set<String> OF_STAGES = Set.of("runAsync", "supplyAsync");
+    private static final Set<String> OF_EXECUTORS = Set.of("execute", "submit", "invokeAll", "invokeAny");
+
+    private OtherThreads() {}
+
+    /** The calls by which the method of a subject does, in words. */
+    static Set<String> calls(Subject subject) {
+        Set<String> calls = new TreeSet<>();
+        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
+            if (isForOthers(owner, name)) {
+                calls.add(owner.substring(owner.lastIndexOf('/') + 1) + "." + name + "(…)");
+            }
+        });
+        return calls;
+    }
+
+    /** Whether a method of the platform has other threads do something. */
+    private static boolean isForOthers(String owner, String name) {
+        return name.equals("parallelStream")
+                || (owner.startsWith("java/util/stream/") && name.equals("parallel"))
+                || (owner.equals("java/lang/Thread") && name.equals("start"))
+                || (owner.equals("java/util/concurrent/CompletableFuture") && OF_STAGES.contains(name))
+                || (owner.startsWith("java/util/concurrent/")
+                        && owner.contains("Execut")
+                        && OF_EXECUTORS.contains(name));
+    }
+}
