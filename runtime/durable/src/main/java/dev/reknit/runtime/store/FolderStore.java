@@ -3,8 +3,9 @@ package dev.reknit.runtime.store;
 import dev.reknit.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -163,12 +164,12 @@ public final class FolderStore implements Store {
 
     @Override
     public List<String> unreadable() {
-        List<String> known = new ArrayList<>();
-        snapshots().forEach(each -> known.add(each.file()));
         try {
+            Set<String> unknown = new HashSet<>(folder.list()); // Before and after: snapshots come and go meanwhile.
+            snapshots().forEach(each -> unknown.remove(each.file()));
             return folder.list().stream()
                     .filter(each ->
-                            each.contains(Repair.ASIDE) || each.endsWith(Snapshot.SUFFIX) && !known.contains(each))
+                            each.contains(Repair.ASIDE) || (each.endsWith(Snapshot.SUFFIX) && unknown.contains(each)))
                     .toList();
         } catch (IOException e) {
             throw new StoreException("Cannot list the files in " + folder + ": " + Advice.on(e) + ".", e);

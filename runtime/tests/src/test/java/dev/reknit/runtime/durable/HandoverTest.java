@@ -7,6 +7,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.ForwardingStore;
 import dev.reknit.runtime.store.RecordReader;
@@ -145,6 +146,31 @@ class HandoverTest {
             store.awaitStall();
             Checkpoints.release(diary);
             assertThat(written).isCompleted();
+        }
+    }
+
+    @Test
+    void objectsThatSeveralThreadsDelete_whileOthersAreSaved_areGone() {
+        try (World world = new World(disk)) {
+            CompletableFuture.allOf(IntStream.range(0, 4)
+                            .mapToObj(each -> CompletableFuture.runAsync(
+                                    () -> serveAndDelete(world, "user " + each), task -> new Thread(task).start()))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+            assertThat(Checkpoints.keys(Diary.class)).isEmpty();
+        }
+    }
+
+    private static void serveAndDelete(World world, String user) {
+        try (Environment.Binding ignored = world.environment().bind()) {
+            for (int i = 0; i < 50; i++) {
+                Diary diary = new Diary(user);
+                assertThat(diary.text()).isEmpty();
+                diary.note("first");
+                var unused = Checkpoints.request(diary);
+                Checkpoints.release(diary);
+                Checkpoints.delete(Diary.class, user);
+            }
         }
     }
 
