@@ -161,6 +161,7 @@ public final class Checkpoints {
      * }</pre>
      *
      * <p>From then on, calls that change the object are taken back and throw {@link IllegalStateException}, also those of other threads.
+     * Before, it waits until each {@link Outbox} of the object is empty, its handler throws, or 30 seconds have passed.
      *
      * @throws IllegalStateException if it is called within a checkpointed call
      * @throws dev.reknit.StateCaptureException if there is something that cannot be saved; nothing has changed

@@ -5,10 +5,13 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.time.Daemons;
+import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Delivery<T> {
     private static final long IDLE_SECONDS = 1;
+    private static final long LONGEST_WAIT_SECONDS = 30;
     private static final long UNSETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LONGEST_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -31,6 +35,8 @@ final class Delivery<T> {
 
     /** Whether the thread is to look for messages: one that is added while it finds none is not forgotten. */
     private final AtomicBoolean due = new AtomicBoolean();
+
+    private volatile @Nullable Thread worker;
 
     /** How often the next message was tried in vain. For the thread alone. */
     private int failures;
@@ -60,7 +66,41 @@ final class Delivery<T> {
         }
     }
 
+    /** The timer refers to the object, which nobody else may do by then. */
+    private void beginLater(long nanos) {
+        Object object = self.get();
+        var unused = environment.scheduler().schedule(nanos, () -> {
+            begin();
+            Reference.reachabilityFence(object);
+        });
+    }
+
+    /** Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the waiting, and is kept. */
+    void await() {
+        if (outbox.size() == 0 || Thread.currentThread() == worker) {
+            return;
+        }
+        try {
+            Object unused = thread.submit(() -> {}).get(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException kept) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException late) {
+            // What is left is told.
+        }
+    }
+
+    /** The object was released: warns of messages that are left. */
+    void tellLeft() {
+        int left = outbox.size();
+        if (left > 0) {
+            owner.store()
+                    .notice(owner + " was released with " + left + " undelivered in its outbox " + field
+                            + ". They are sent when it is constructed again, the first perhaps for a second time");
+        }
+    }
+
     private void run(Object object) {
+        worker = Thread.currentThread();
         if (environment == Environment.system()) {
             deliverAll(object);
             return;
@@ -103,14 +143,14 @@ final class Delivery<T> {
         long position;
         T next;
         if (!owner.lock().await()) {
-            var unused = environment.scheduler().schedule(UNSETTLED_NANOS, this::begin);
+            beginLater(UNSETTLED_NANOS);
             return null;
         }
         try {
             next = owner.state() == DurableObject.State.READY ? outbox.next() : null;
             position = owner.journal().last();
             if (next != null && !owner.isSettled()) {
-                var unused = environment.scheduler().schedule(UNSETTLED_NANOS, this::begin);
+                beginLater(UNSETTLED_NANOS);
                 return null;
             }
         } finally {
@@ -132,7 +172,7 @@ final class Delivery<T> {
             failures++;
             environment.publish(new StoreEvent.Undelivered(
                     owner.toString(), owner.store().toString(), field, failures, delay, failure));
-            var unused = environment.scheduler().schedule(delay, this::begin);
+            beginLater(delay);
             return false;
         }
     }

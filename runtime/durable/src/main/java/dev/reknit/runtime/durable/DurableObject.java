@@ -17,6 +17,7 @@ import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -223,6 +224,9 @@ final class DurableObject implements JournalOwner {
             unsettled.incrementAndGet();
         }
         if (unsaved.committed(log, from)) {
+            if (unsaved.unmarked().takeUncompared() && settled && replicas == null && state == State.READY) {
+                logBehindCall();
+            }
             earlyReads.changed();
             if (unsaved.isOnlyHere()) {
                 measures.changed();
@@ -235,6 +239,16 @@ final class DurableObject implements JournalOwner {
             } else if (state == State.CLOSED && unsaved.isOnlyHere()) {
                 store.tellLate(this);
             }
+        }
+    }
+
+    /** What a journaled call has left is safe with the call, as values. If that fails, the next checkpoint tells why. */
+    private void logBehindCall() {
+        try {
+            unsaved.logChanges();
+            journal.belongsToCall();
+        } catch (RuntimeException | VirtualMachineError unlogged) {
+            // The entry of the call is in the log.
         }
     }
 
@@ -542,6 +556,8 @@ final class DurableObject implements JournalOwner {
      */
     void release(Object self) {
         String why = identity + " was released; construct another object, which goes on from what this one was";
+        List<Delivery<?>> deliveries = deliveries();
+        deliveries.forEach(Delivery::await);
         fence(why);
         try {
             if (state == State.READY
@@ -554,7 +570,22 @@ final class DurableObject implements JournalOwner {
         }
         end(why);
         store.claims().leave(this);
+        deliveries.forEach(Delivery::tellLeft);
         Reference.reachabilityFence(self);
+    }
+
+    private List<Delivery<?>> deliveries() {
+        Object self = object.get();
+        List<Delivery<?>> all = new ArrayList<>();
+        if (self != null && state == State.READY) {
+            for (String each : type.outboxes().keySet()) {
+                Delivery<?> delivery = type.outbox(self, each).delivery();
+                if (delivery != null) {
+                    all.add(delivery);
+                }
+            }
+        }
+        return all;
     }
 
     /** Is about to be deleted for good: nothing changes it any more. Waits for a call that goes on. */

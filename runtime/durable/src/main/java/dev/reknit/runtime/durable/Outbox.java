@@ -140,6 +140,12 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         return handler;
     }
 
+    /** Null unless it was opened. */
+    @Nullable
+    Delivery<T> delivery() {
+        return delivery;
+    }
+
     /** The object has its saved state: what is there is delivered from now on. */
     void open(DurableObject owner, Object self, String field) {
         Delivery<T> opened = new Delivery<>(this, owner, self, field);

@@ -32,6 +32,8 @@ final class UnmarkedParts {
 
     private int searches;
     private boolean readByStore;
+    private boolean inDoubt;
+    private boolean newAtomic;
 
     UnmarkedParts(UnsavedState state, ObjectTable table) {
         this.state = state;
@@ -82,6 +84,36 @@ final class UnmarkedParts {
     /** Whether an object that bears no mark is made to be changed by several threads at a time. */
     static boolean isForThreads(Object object) {
         return !(object instanceof Marked) && object.getClass().getName().startsWith("java.util.concurrent.");
+    }
+
+    /** Whether it is an atomic number, reference or array. */
+    static boolean isAtomic(Object object) {
+        return object.getClass().getName().startsWith("java.util.concurrent.atomic.");
+    }
+
+    /**
+     * Takes note if one for several threads was changed since the journaled call began that ends now: nobody can tell whether the call did that, and will
+     * when it is made again, or another thread.
+     */
+    void doubtIf(boolean changed) {
+        inDoubt |= changed;
+    }
+
+    boolean isInDoubt() {
+        return inDoubt;
+    }
+
+    /** Takes note if that call has used an atomic that no checkpoint has yet. */
+    void newAtomicIf(boolean used) {
+        newAtomic |= used;
+    }
+
+    /** Whether either was noted, so that recovery could not tell if the call writes something else; forgets it. */
+    boolean takeUncompared() {
+        boolean was = inDoubt || newAtomic;
+        inDoubt = false;
+        newAtomic = false;
+        return was;
     }
 
     /** A call may have changed an object. */

@@ -92,12 +92,6 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     /** Whether what is told is of a journaled call. */
     private boolean ofJournaledCall;
 
-    /**
-     * Whether a call has ended after whose beginning something was changed that is made for several threads, such as an atomic number: nobody can tell
-     * whether the call did that, and will when it is made again, or another thread.
-     */
-    private boolean doubtful;
-
     /** Whether what was copied is of the opening of a call, which has changed nothing yet. */
     private boolean opening;
 
@@ -246,10 +240,9 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             any = true;
         }
         if (any) {
-            changedByCall(mixed || !journaled || doubtful);
+            changedByCall(mixed || !journaled || unmarked.isInDoubt());
         }
         drift.committed(any);
-        doubtful = false;
         mixed = false;
         return any || journaled;
     }
@@ -309,10 +302,11 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             unmarked.meet(object);
         }
         if (table.isChanged(object, !opening)) {
-            doubtful |= !opening && UnmarkedParts.isForThreads(object);
+            unmarked.doubtIf(!opening && ofJournaledCall && UnmarkedParts.isForThreads(object));
             changed(object);
-        } else if (!opening && !ofJournaledCall && table.isNew(object)) {
-            any = true; // No checkpoint says whether the call has changed it.
+        } else if (!opening && table.isNew(object)) {
+            any |= !ofJournaledCall; // No checkpoint says whether the call has changed it.
+            unmarked.newAtomicIf(ofJournaledCall && since != NONE && UnmarkedParts.isAtomic(object));
         }
     }
 

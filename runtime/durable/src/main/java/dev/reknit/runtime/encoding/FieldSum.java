@@ -114,7 +114,7 @@ final class FieldSum extends StateWriter {
             if (before[i] == value) {
                 return value instanceof Saveable
                         || value instanceof Date
-                        || (value != null && value.getClass().isArray());
+                        || (value != null && (value.getClass().isArray() || WrittenHash.isPlainHolder(value)));
             }
         }
         return false;

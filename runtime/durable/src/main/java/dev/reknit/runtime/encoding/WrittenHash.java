@@ -1,14 +1,21 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.state.Additions;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.WrittenValues;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +43,9 @@ public final class WrittenHash implements WrittenValues {
     /** What the write of an element counts, so that one less of these and one more of a collection do not make the same count. */
     private static final int OF_ARRAY = 251;
 
+    /** The same for what is looked at in the end. */
+    private static final int OF_LATER = 2;
+
     /** The same for an object that was copied. */
     private static final int OF_COPIED = 4_099;
 
@@ -49,10 +59,19 @@ public final class WrittenHash implements WrittenValues {
     /** With more elements, an unmodifiable collection is taken to be an old one. */
     private static final int MOST_ELEMENTS = 32;
 
+    /** The same for one that a stream or a library has made. */
+    private static final int MOST_ELEMENTS_OF_PLAIN = 256;
+
+    private static final Set<Class<?>> ATOMICS = Set.of(AtomicInteger.class, AtomicLong.class, AtomicReference.class);
+
     private static final long SOMETHING = 1;
 
     private final ObjectTable table;
     private final FieldSum fields;
+
+    /** What collections were given, and the call may still change: it counts as it is in the end, when copied collections are looked at, too. */
+    private final List<@Nullable Object> later = new ArrayList<>();
+
     private long sum;
     private int writes;
 
@@ -77,13 +96,25 @@ public final class WrittenHash implements WrittenValues {
 
     /** Another call begins. */
     public void begin() {
+        end();
         sum = 0;
         writes = 0;
         left = MOST;
     }
 
+    /** Nobody asks for the {@link #value} of the call: lets go of its objects. */
+    public void end() {
+        if (!later.isEmpty()) {
+            later.clear();
+        }
+    }
+
     /** The hash of what was told since the call began. */
     public long value() {
+        for (int i = 0; i < later.size(); i++) {
+            add(of(later.get(i), DEPTH), OF_LATER);
+        }
+        end();
         return left < 0
                 ? UNKNOWN
                 : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writes & COUNT);
@@ -91,7 +122,15 @@ public final class WrittenHash implements WrittenValues {
 
     @Override
     public void given(@Nullable Object value) {
-        add(of(value, DEPTH), 1);
+        long plain = Digest.of(value);
+        if (plain != SOMETHING) {
+            left--;
+            add(plain, 1);
+        } else if (later.size() < MOST) {
+            later.add(value);
+        } else {
+            left = -1;
+        }
     }
 
     @Override
@@ -160,7 +199,11 @@ public final class WrittenHash implements WrittenValues {
     }
 
     /** These count only where the call itself has put them: others may have been changed without a word. */
-    private static long ofWritten(Object value) {
+    private long ofWritten(Object value) {
+        if (Additions.isPlainCollection(value) || (ATOMICS.contains(value.getClass()) && !table.isKnown(value))) {
+            writes += OF_COPIED; // Another process may have one in its place that tells of its changes.
+            return ofPlain(value);
+        }
         if (value instanceof byte[] bytes && bytes.length <= MOST) {
             return Arrays.hashCode(bytes);
         } else if (value instanceof int[] numbers && numbers.length <= MOST) {
@@ -173,18 +216,36 @@ public final class WrittenHash implements WrittenValues {
         return value.getClass() == Date.class ? value.hashCode() : 0;
     }
 
+    /** Whether it is a collection or an atomic whose contents count where a call puts it. */
+    static boolean isPlainHolder(Object value) {
+        return Additions.isPlainCollection(value) || ATOMICS.contains(value.getClass());
+    }
+
+    private long ofPlain(Object value) {
+        if (value instanceof AtomicReference<?> reference) {
+            return of(reference.get(), DEPTH - 1);
+        }
+        return value instanceof Number number
+                ? number.longValue()
+                : ofElements(value, MOST_ELEMENTS_OF_PLAIN, DEPTH - 1);
+    }
+
     /** Reading other collections may run code of the program, or have the call copy their elements. */
     private long ofContents(Object value, int depth) {
-        long contents = 0;
         if (value instanceof Optional<?> optional) {
-            contents = of(optional.orElse(null), depth);
-        } else if (!value.getClass().getName().startsWith("java.util.ImmutableCollections$")) {
-            return 0;
-        } else if (value instanceof Collection<?> all && all.size() <= MOST_ELEMENTS) {
+            return of(optional.orElse(null), depth);
+        }
+        boolean isImmutable = value.getClass().getName().startsWith("java.util.ImmutableCollections$");
+        return isImmutable ? ofElements(value, MOST_ELEMENTS, depth) : 0;
+    }
+
+    private long ofElements(Object value, int most, int depth) {
+        long contents = 0;
+        if (value instanceof Collection<?> all && all.size() <= most) {
             for (Object each : all) {
                 contents += spread(of(each, depth));
             }
-        } else if (value instanceof Map<?, ?> all && all.size() <= MOST_ELEMENTS) {
+        } else if (value instanceof Map<?, ?> all && all.size() <= most) {
             for (Map.Entry<?, ?> each : all.entrySet()) {
                 contents += Digest.mix(Digest.mix(1, of(each.getKey(), depth)), of(each.getValue(), depth));
             }

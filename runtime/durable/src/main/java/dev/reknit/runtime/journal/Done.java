@@ -64,16 +64,19 @@ final class Done {
     }
 
     /**
-     * Whether this is, as far as it is known, what the call did at first. Nobody can tell if only one of them copied something, as with classes that the
-     * build has woven and that the agent weaves.
+     * Whether this is, as far as it is known, what the call did at first. If only one of them copied something, as with classes that the build has
+     * woven and that the agent weaves, or a list that a stream has made, they may differ in what they replaced; if they do not, what they wrote tells.
      */
     boolean isAs(Entry first) {
-        if (!first.returned() || (first.collections() == 0) != (collections == 0)) {
+        if (!first.returned()) {
             return true;
         }
         long difference = first.after() ^ replaced;
-        return difference << WrittenHash.BITS == 0
-                && first.collections() == collections
-                && !WrittenHash.differ(difference >>> WRITTEN_FROM, written);
+        boolean replacedSame = difference << WrittenHash.BITS == 0;
+        boolean wroteOther = WrittenHash.differ(difference >>> WRITTEN_FROM, written);
+        if ((first.collections() == 0) != (collections == 0)) {
+            return !(replacedSame && wroteOther);
+        }
+        return replacedSame && first.collections() == collections && !wroteOther;
     }
 }

@@ -53,6 +53,9 @@ public final class Journal {
     private long hash;
     private long calls;
 
+    /** The last record that {@linkplain #belongsToCall belongs to a call}. Read by callers without the lock; a later one only has them wait longer. */
+    private volatile long behindCall;
+
     /** The call that is being appended, and how: made once, since each call needs them. */
     private int appendedMethod;
 
@@ -108,6 +111,11 @@ public final class Journal {
     /** The position of its last record; 0 if it has none. */
     public long last() {
         return logged == null ? 0 : logged.last();
+    }
+
+    /** The caller of the last call is to wait for the records behind its entry, too. */
+    public void belongsToCall() {
+        behindCall = last();
     }
 
     /** The hash of what the calls did. */
@@ -438,7 +446,7 @@ public final class Journal {
      */
     void awaitCall(long position, JournaledMethod method) {
         try {
-            await(position, method.durability());
+            await(Math.max(position, behindCall), method.durability());
         } catch (StoreException unsafe) {
             throw told(
                     method + " on " + this

@@ -348,6 +348,9 @@ public final class JournalGate {
         /** The body threw; the caller throws it on. The call has not happened, and nothing says that it had begun. */
         public void failed(Throwable failure) {
             leave();
+            if (values != null) {
+                values.end();
+            }
             if (owner != null) {
                 owner.forgetReferred();
             }
@@ -422,7 +425,13 @@ public final class JournalGate {
 
         /** What another thread has written meanwhile will not be there when the call is run again. */
         private @Nullable WrittenHash comparable() {
-            return moment != null && Objects.requireNonNull(owner).isChangedOutside() ? null : values;
+            if (values != null
+                    && moment != null
+                    && Objects.requireNonNull(owner).isChangedOutside()) {
+                values.end();
+                return null;
+            }
+            return values;
         }
 
         private void takenBack() {

@@ -41,6 +41,13 @@ class DoneTest {
     }
 
     @Test
+    void callThatCopiedOnlyOnce_isComparedByWhatItWrote() {
+        assertThat(areSame(done(-7, COPIED, 9L << 16 | 2), wrote(9, 2))).isTrue();
+        assertThat(areSame(done(-7, COPIED, 9L << 16 | 2), wrote(5, 2))).isFalse();
+        assertThat(areSame(done(-8, COPIED, 9L << 16 | 2), wrote(5, 2))).isTrue();
+    }
+
+    @Test
     void writtenValues_areComparedIfAsManyWereTold() {
         assertThat(areSame(wrote(0xffffff, 2), wrote(0xffffff, 2))).isTrue();
         assertThat(areSame(wrote(0xffffff, 2), wrote(0x7fffff, 2))).isFalse();

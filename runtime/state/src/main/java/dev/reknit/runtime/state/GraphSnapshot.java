@@ -91,12 +91,16 @@ final class GraphSnapshot extends Several {
                 .forEach(each -> to.accept(each.object())));
     }
 
-    /** Tells which of the objects that somebody follows were changed; tables are left out, so no code of the application runs. */
+    /** Tells which of the objects that somebody follows were changed, and what collections have got. No code of the application runs. */
     void tellChanged(WrittenValues to) {
         for (Saved<?, ?> each : independent) {
             if (to.followsCopied(each.object()) && !each.holds()) {
                 to.changed(each.object());
             }
+            Additions.tell(each, to);
+        }
+        for (Saved<?, ?> each : asking) {
+            Additions.tell(each, to);
         }
     }
 

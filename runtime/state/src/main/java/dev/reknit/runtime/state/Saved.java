@@ -27,6 +27,11 @@ final class Saved<T, S> {
         }
     }
 
+    /** Names the objects that the contents refer to. */
+    void references(Codec.References to) {
+        codec.references(contents, to);
+    }
+
     ObjectPath place() {
         return place;
     }

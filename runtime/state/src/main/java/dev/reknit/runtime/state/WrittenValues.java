@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain UndoLog#beginRepeatable was asked}; fields and arrays are {@linkplain UndoLog#digestSince(int, int, Digests, WrittenValues) looked at afterwards}.
  */
 public interface WrittenValues {
-    /** A collection gets an element, a key or a value. */
+    /** A collection gets an element, a key or a value; one that was copied has got it. */
     void given(@Nullable Object value);
 
     /**

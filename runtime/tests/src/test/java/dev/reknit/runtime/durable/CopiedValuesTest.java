@@ -91,13 +91,7 @@ class CopiedValuesTest {
     }
 
     private List<String> divergedAt(int stamp) {
-        World world = new World(disk);
         STAMP.set(stamp);
-        var unused = new Minutes();
-        List<String> methods = world.events(RecoveryEvent.Diverged.class).stream()
-                .map(RecoveryEvent.Diverged::method)
-                .toList();
-        world.crash(disk, NOTHING_UNSAFE_KEPT);
-        return methods;
+        return World.diverging(disk, Minutes::new);
     }
 }

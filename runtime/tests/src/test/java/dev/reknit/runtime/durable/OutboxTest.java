@@ -8,7 +8,9 @@ import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -176,6 +178,60 @@ class OutboxTest {
                     .singleElement()
                     .satisfies(each -> assertThat(each.outbox()).isEqualTo("letters"));
             awaitEmpty(letters);
+        }
+    }
+
+    @Test
+    void objectForEachRequest_deliversItsMessagesBeforeItIsReleased() {
+        Thread request = Thread.currentThread();
+        try (World world = new World(disk)) {
+            for (int i = 0; i < 3; i++) {
+                Letters letters = new Letters(text -> {
+                    while (request.isAlive() && request.getState() != Thread.State.TIMED_WAITING) {
+                        Thread.yield();
+                    }
+                    told.add(text);
+                });
+                letters.write("letter " + i, false);
+                Checkpoints.release(letters);
+            }
+            assertThat(told).containsExactly("letter 0", "letter 1", "letter 2");
+            assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
+        }
+    }
+
+    private static Letters undeliverable() {
+        Letters letters = new Letters(text -> {
+            throw new java.io.IOException("no route");
+        });
+        letters.write("one", false);
+        return letters;
+    }
+
+    @Test
+    void releaseWhileTheHandlerThrows_isTold_andTheNextObjectDelivers() {
+        try (World world = new World(disk)) {
+            Checkpoints.release(undeliverable());
+            assertThat(world.events(StoreEvent.Noticed.class))
+                    .singleElement()
+                    .satisfies(each ->
+                            assertThat(each.what()).contains("released with 1 undelivered in its outbox letters"));
+            Checkpoints.release(new Letters(tell));
+            assertThat(told).containsExactly("one");
+        }
+    }
+
+    @Test
+    void objectThatNobodyRefersTo_staysForTheNextAttempt() {
+        try (World world = new World(World.open(disk.open()), VirtualTime.manual())) {
+            WeakReference<Letters> letters = new WeakReference<>(undeliverable());
+            while (world.events(StoreEvent.Undelivered.class).isEmpty()) {
+                Thread.yield();
+            }
+            for (int i = 0; i < 5; i++) {
+                System.gc();
+            }
+            assertThat(letters.refersTo(null)).isFalse();
         }
     }
 

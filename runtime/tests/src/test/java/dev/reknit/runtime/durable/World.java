@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -15,9 +16,12 @@ import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** A process, as far as durable objects know: an environment of its own with a store on a disk that outlives it. */
 final class World implements AutoCloseable {
+    private static final long NOTHING_UNSAFE_KEPT = 0;
+
     static final LogSettings LOG =
             LogSettings.DEFAULTS.withSegmentBytes(2 << 10).withAsyncDelay(Duration.ofMinutes(1));
 
@@ -58,6 +62,17 @@ final class World implements AutoCloseable {
 
     <E extends Event> List<E> events(Class<E> type) {
         return events.of(type);
+    }
+
+    /** Constructs objects in a process that crashes then, and gives the methods whose calls did something else than at first. */
+    static List<String> diverging(SimulatedDisk disk, Supplier<Object> construction) {
+        World world = new World(disk);
+        Object unused = construction.get();
+        List<String> methods = world.events(RecoveryEvent.Diverged.class).stream()
+                .map(RecoveryEvent.Diverged::method)
+                .toList();
+        world.crash(disk, NOTHING_UNSAFE_KEPT);
+        return methods;
     }
 
     /** Ends in good order. */

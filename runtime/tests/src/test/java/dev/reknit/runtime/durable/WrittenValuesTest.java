@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -59,6 +60,10 @@ class WrittenValuesTest {
         LIST_OF,
         MAP_OF,
         NEW_LIST,
+        NEW_LIST_OF_A_STREAM,
+        NEW_MAP_OF_A_STREAM,
+        NEW_ATOMIC,
+        ELEMENT_AFTER_IT_WAS_ADDED,
         NESTED_RECORDS,
         BYTES,
         DATE,
@@ -138,6 +143,16 @@ class WrittenValuesTest {
                 case LIST_OF -> any = List.of(1, now);
                 case MAP_OF -> any = Map.of("price", now);
                 case NEW_LIST -> any = new ArrayList<>(List.of(new Line(now, null)));
+                case NEW_LIST_OF_A_STREAM ->
+                    any = Stream.of(new Line(now, null)).collect(Collectors.toList());
+                case NEW_MAP_OF_A_STREAM ->
+                    any = Stream.of(now).collect(Collectors.toMap(each -> "price", each -> each));
+                case NEW_ATOMIC -> any = new AtomicLong(now);
+                case ELEMENT_AFTER_IT_WAS_ADDED -> {
+                    List<Line> all = new ArrayList<>(List.of(new Line(0, null)));
+                    all.get(0).price = now;
+                    any = all;
+                }
                 case NESTED_RECORDS -> any = List.of(Optional.of(List.of(new Line(0, new Cents(now)))));
                 case BYTES -> any = new byte[] {(byte) now};
                 case DATE -> any = Date.from(Instant.ofEpochSecond(now));
@@ -282,13 +297,7 @@ class WrittenValuesTest {
     }
 
     private List<String> divergedAt(int price) {
-        World world = new World(disk);
         PRICE.set(price);
-        var unused = new Bill();
-        List<String> methods = world.events(RecoveryEvent.Diverged.class).stream()
-                .map(RecoveryEvent.Diverged::method)
-                .toList();
-        world.crash(disk, NOTHING_UNSAFE_KEPT);
-        return methods;
+        return World.diverging(disk, Bill::new);
     }
 }
