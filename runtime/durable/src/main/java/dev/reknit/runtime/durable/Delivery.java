@@ -7,6 +7,8 @@ import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -50,6 +52,21 @@ final class Delivery<T> {
         this.thread = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);
+    }
+
+    /** Those of the outboxes of an object; none unless it has its state and is still in use. */
+    static List<Delivery<?>> of(DurableObject owner) {
+        Object object = owner.object();
+        List<Delivery<?>> all = new ArrayList<>();
+        if (object != null && owner.state() == DurableObject.State.READY) {
+            for (String each : owner.type().outboxes().keySet()) {
+                Delivery<?> delivery = owner.type().outbox(object, each).delivery();
+                if (delivery != null) {
+                    all.add(delivery);
+                }
+            }
+        }
+        return all;
     }
 
     private Thread thread(Object object, Runnable task) {

@@ -17,7 +17,6 @@ import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -556,7 +555,7 @@ final class DurableObject implements JournalOwner {
      */
     void release(Object self) {
         String why = identity + " was released; construct another object, which goes on from what this one was";
-        List<Delivery<?>> deliveries = deliveries();
+        List<Delivery<?>> deliveries = Delivery.of(this);
         deliveries.forEach(Delivery::await);
         fence(why);
         try {
@@ -572,20 +571,6 @@ final class DurableObject implements JournalOwner {
         store.claims().leave(this);
         deliveries.forEach(Delivery::tellLeft);
         Reference.reachabilityFence(self);
-    }
-
-    private List<Delivery<?>> deliveries() {
-        Object self = object.get();
-        List<Delivery<?>> all = new ArrayList<>();
-        if (self != null && state == State.READY) {
-            for (String each : type.outboxes().keySet()) {
-                Delivery<?> delivery = type.outbox(self, each).delivery();
-                if (delivery != null) {
-                    all.add(delivery);
-                }
-            }
-        }
-        return all;
     }
 
     /** Is about to be deleted for good: nothing changes it any more. Waits for a call that goes on. */

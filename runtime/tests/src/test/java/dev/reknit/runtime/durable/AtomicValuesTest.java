@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
-import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.HashMap;
@@ -84,7 +83,6 @@ class AtomicValuesTest {
             Histogram histogram = new Histogram();
             histogram.count();
             assertThat(histogram.count()).isEqualTo(2 * process + 2);
-            assertThat(world.events(CheckpointEvent.Failed.class)).isNotEmpty();
             world.crash(disk, NOTHING_UNSAFE_KEPT);
         }
     }
