@@ -5,7 +5,6 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.time.Daemons;
-import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,15 +82,6 @@ final class Delivery<T> {
         }
     }
 
-    /** The timer refers to the object, which nobody else may do by then. */
-    private void beginLater(long nanos) {
-        Object object = self.get();
-        var unused = environment.scheduler().schedule(nanos, () -> {
-            begin();
-            Reference.reachabilityFence(object);
-        });
-    }
-
     /** Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the waiting, and is kept. */
     void await() {
         if (outbox.size() == 0 || Thread.currentThread() == worker) {
@@ -160,14 +150,14 @@ final class Delivery<T> {
         long position;
         T next;
         if (!owner.lock().await()) {
-            beginLater(UNSETTLED_NANOS);
+            var unused = environment.scheduler().schedule(UNSETTLED_NANOS, this::begin);
             return null;
         }
         try {
             next = owner.state() == DurableObject.State.READY ? outbox.next() : null;
             position = owner.journal().last();
             if (next != null && !owner.isSettled()) {
-                beginLater(UNSETTLED_NANOS);
+                var unused = environment.scheduler().schedule(UNSETTLED_NANOS, this::begin);
                 return null;
             }
         } finally {
@@ -189,7 +179,7 @@ final class Delivery<T> {
             failures++;
             environment.publish(new StoreEvent.Undelivered(
                     owner.toString(), owner.store().toString(), field, failures, delay, failure));
-            beginLater(delay);
+            var unused = environment.scheduler().schedule(delay, this::begin);
             return false;
         }
     }

@@ -224,7 +224,7 @@ final class DurableObject implements JournalOwner {
         }
         if (unsaved.committed(log, from)) {
             if (unsaved.unmarked().takeUncompared() && settled && replicas == null && state == State.READY) {
-                logBehindCall();
+                logBehindCall(log);
             }
             earlyReads.changed();
             if (unsaved.isOnlyHere()) {
@@ -242,9 +242,9 @@ final class DurableObject implements JournalOwner {
     }
 
     /** What a journaled call has left is safe with the call, as values. If that fails, the next checkpoint tells why. */
-    private void logBehindCall() {
+    private void logBehindCall(UndoLog log) {
         try {
-            unsaved.logChanges();
+            unsaved.logChanges(log);
             journal.belongsToCall();
         } catch (RuntimeException | VirtualMachineError unlogged) {
             // The entry of the call is in the log.

@@ -81,7 +81,7 @@ final class EarlyReads {
                 }
             } else if (!reads.toldOfOverlap
                     && !lock.isHeldByCurrentThread()
-                    && (reads.inAwaitedCall || lock.isHeldByUnit())) {
+                    && (reads.inAwaitedCall || lock.isHeldByUnit() || reads.isAhead())) {
                 reads.tellOfOverlap(reader());
             }
         }

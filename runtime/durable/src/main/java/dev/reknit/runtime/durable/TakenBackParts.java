@@ -26,7 +26,7 @@ final class TakenBackParts {
         }
         try {
             boolean isLogged = durable.betweenCalls(() -> {
-                durable.unsaved().logChanges();
+                durable.unsaved().logChanges(null);
                 durable.referred().save(false);
                 due = false;
                 return true;

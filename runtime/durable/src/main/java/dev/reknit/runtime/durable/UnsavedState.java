@@ -498,10 +498,10 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         return table.refer(argument);
     }
 
-    /** Writes all changes to the log, outside of calls. */
-    void logChanges() {
+    /** Writes all changes to the log: behind a call that has ended, or with null outside of calls. */
+    void logChanges(@Nullable UndoLog log) {
         settle();
-        log(null);
+        log(log);
     }
 
     private void log(@Nullable UndoLog log) {

@@ -8,6 +8,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.ConcurrentModificationException;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -225,9 +226,15 @@ public final class WrittenHash implements WrittenValues {
         if (value instanceof AtomicReference<?> reference) {
             return of(reference.get(), DEPTH - 1);
         }
-        return value instanceof Number number
-                ? number.longValue()
-                : ofElements(value, MOST_ELEMENTS_OF_PLAIN, DEPTH - 1);
+        if (value instanceof Number number) {
+            return number.longValue();
+        }
+        try {
+            return ofElements(value, MOST_ELEMENTS_OF_PLAIN, DEPTH - 1);
+        } catch (ConcurrentModificationException byAnotherThread) {
+            left = -1;
+            return 0;
+        }
     }
 
     /** Reading other collections may run code of the program, or have the call copy their elements. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * each of these, too, and perhaps of more; so if two processes tell of equally many, they tell of the same.
  */
 public final class Additions {
-    /** Exactly these: to read them runs no code of the application, and no other thread changes them meanwhile. */
+    /** Exactly these: to read them runs no code of the application, and they are not made for several threads. */
     private static final Set<Class<?>> PLAIN = Set.of(
             ArrayList.class,
             LinkedList.class,

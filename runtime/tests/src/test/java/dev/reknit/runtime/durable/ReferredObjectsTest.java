@@ -12,6 +12,7 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ class ReferredObjectsTest {
     @Checkpointed(name = "club")
     static final class Club {
         private final List<User> users = new ArrayList<>();
+        private final AtomicInteger count = new AtomicInteger();
 
         @Journaled
         void add(User user) {
@@ -68,6 +70,13 @@ class ReferredObjectsTest {
         @Journaled
         void create() {
             users.add(ann());
+        }
+
+        /** What it has left is saved as values, so it is not made again. */
+        @Journaled
+        void createAndCount() {
+            users.add(ann());
+            count.incrementAndGet();
         }
 
         @Journaled
@@ -101,6 +110,7 @@ class ReferredObjectsTest {
         ARGUMENT,
         FROM_ITS_OWN_METHOD,
         MADE_IN_A_JOURNALED_CALL,
+        MADE_IN_A_CALL_THAT_CHANGES_AN_ATOMIC,
         BEFORE_A_JOURNALED_CALL,
         BEFORE_A_CHECKPOINT,
         ARGUMENT_OF_AN_ATOMIC_CALL,
@@ -116,6 +126,7 @@ class ReferredObjectsTest {
                 club.create();
                 Checkpoints.checkpoint(club);
             }
+            case MADE_IN_A_CALL_THAT_CHANGES_AN_ATOMIC -> club.createAndCount();
             case BEFORE_A_JOURNALED_CALL -> {
                 club.put(ann());
                 club.sync();
