@@ -48,6 +48,12 @@ public class OrderBook {
         return order;
     }
 
+    /** Needs the service when it is made again: unlike {@link #place}, it changes no atomic, so the log has no values of it. */
+    @Journaled
+    void quote(String item) {
+        remember(item + " costs " + prices.of(item));
+    }
+
     /** Throws after half of its work if it is filled. */
     @Journaled
     void fill(Order order) {

@@ -17,6 +17,7 @@ final class OrderUses<T extends OrderBook> extends Uses<T> {
         String name = market + ".";
         journaled(name + "place(%s, %b);", (book, a, b) -> book.place(word(a), b));
         journaled("held = " + name + "place(%s, %b);", (book, a, b) -> held = book.place(word(a), b));
+        journaled(name + "quote(%s);", (book, a, b) -> book.quote(word(a)));
         journaled(name + "amend(%aL, %b);", (book, a, b) -> book.amend(a, b));
         journaled(name + "clear(%b);", (book, a, b) -> book.clear(b));
         journaled(name + "fill(" + name + "order(%a));", (book, a, b) -> {

@@ -53,9 +53,9 @@ class FoundProgramsTest {
 
     @Test
     void callThatNeedsAService_isThereAfterAStartWithoutIt() throws Throwable {
-        Step place = step("auction.place(%s, %b);", 1, 2);
+        Step quote = step("auction.quote(%s);", 1, 2);
         int seed = Trial.OFTEN_DOWN - 1; // Of the next start: services are down at first.
-        legs.add(new Leg(List.of(place), End.KILLED, seed, 0, 0));
+        legs.add(new Leg(List.of(quote), End.KILLED, seed, 0, 0));
         isRight();
     }
 
