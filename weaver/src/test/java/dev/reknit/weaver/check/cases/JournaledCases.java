@@ -447,37 +447,39 @@ final class JournaledCases {
 
     @Checkpointed
     static class WithLibraries {
-        private static final String OF_LIBRARY =
-                ". Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got";
-
         private long last;
 
         @Journaled
-        @Expect("warning: @Journaled: uses Library.token(…), which may ask for chance" + OF_LIBRARY)
+        @Expect(
+                "warning: @Journaled: uses Library.token(…), which may ask for chance. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
         void byChance() {
             last = Library.token();
         }
 
         @Journaled
-        @Expect("warning: @Journaled: uses Library.now(…), which may ask for the time" + OF_LIBRARY)
+        @Expect(
+                "warning: @Journaled: uses Library.now(…), which may ask for the time. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
         void byClockBehindAnInterface() {
             last = Library.now();
         }
 
         @Journaled
-        @Expect("warning: @Journaled: uses Library.serial(…), which may ask for the time" + OF_LIBRARY)
+        @Expect(
+                "warning: @Journaled: uses Library.serial(…), which may ask for the time. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
         void byLambdaOfAConstant() {
             last = Library.serial();
         }
 
         @Journaled
-        @Expect("warning: @Journaled: uses new Stamp(…), which may ask for the time" + OF_LIBRARY)
+        @Expect(
+                "warning: @Journaled: uses new Stamp(…), which may ask for the time. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
         void byConstructor() {
             last = new Library.Stamp().millis();
         }
 
         @Journaled
-        @Expect("warning: @Journaled: uses Library.token(…), which may ask for chance" + OF_LIBRARY)
+        @Expect(
+                "warning: @Journaled: uses Library.token(…), which may ask for chance. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
         void byHelper() {
             last = Tokens.next();
         }
