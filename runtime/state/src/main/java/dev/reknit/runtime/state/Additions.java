@@ -101,17 +101,17 @@ public final class Additions {
     private boolean isSame(int old, int at) {
         return old < before.size()
                 && at < now.size()
-                && before.keys.get(old) == now.keys.get(at)
+                && before.keys[old] == now.keys[at]
                 && before.value(old) == now.value(at);
     }
 
     private void gone(int old) {
-        gone.computeIfAbsent(before.keys.get(old), any -> new ArrayList<>(1)).add(before.value(old));
+        gone.computeIfAbsent(before.keys[old], any -> new ArrayList<>(1)).add(before.value(old));
     }
 
     private void tell(WrittenValues to, boolean isMap) {
         for (int at : come) {
-            Object key = now.keys.get(at);
+            Object key = now.keys[at];
             List<@Nullable Object> had = gone.get(key);
             if (had == null || had.isEmpty()) {
                 to.given(key);
@@ -125,35 +125,27 @@ public final class Additions {
     }
 
     /** Elements count as keys without values. */
-    private static final class Contents implements Codec.References {
-        private final List<@Nullable Object> keys = new ArrayList<>();
-        private final List<@Nullable Object> values = new ArrayList<>();
+    private static final class Contents {
+        private final @Nullable Object[] keys;
+        private final @Nullable Object @Nullable [] values;
 
         Contents(Saved<?, ?> saved) {
-            saved.references(this);
+            if (saved.contents() instanceof MapCodec.Entries entries) {
+                keys = entries.keys();
+                values = entries.values();
+            } else {
+                keys = (Object[]) saved.contents();
+                values = null;
+            }
         }
 
         int size() {
-            return keys.size();
+            return keys.length;
         }
 
         @Nullable
         Object value(int at) {
-            return values.isEmpty() ? null : values.get(at);
-        }
-
-        @Override
-        public void field(@Nullable Object target, String name) {}
-
-        @Override
-        public void element(@Nullable Object target, int index) {
-            keys.add(target);
-        }
-
-        @Override
-        public void entry(@Nullable Object key, @Nullable Object value) {
-            keys.add(key);
-            values.add(value);
+            return values == null ? null : values[at];
         }
     }
 }

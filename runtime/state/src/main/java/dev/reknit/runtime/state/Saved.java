@@ -27,9 +27,8 @@ final class Saved<T, S> {
         }
     }
 
-    /** Names the objects that the contents refer to. */
-    void references(Codec.References to) {
-        codec.references(contents, to);
+    S contents() {
+        return contents;
     }
 
     ObjectPath place() {
