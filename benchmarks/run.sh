@@ -73,13 +73,27 @@ fi
 if [ -n "$(selected PoolBenchmark || true)" ]; then
     "${java[@]}" org.openjdk.jmh.Main "\.PoolBenchmark\." -foe true -prof gc "${options[@]}"
 fi
-state="$(selected StateOutsideBenchmark StateScopeBenchmark StateWriteBenchmark StateCommitBenchmark \
+
+# Takes the name of the result, and the benchmarks and options of JMH.
+of_state() {
+    "${one_core[@]}" "${java[@]}" org.openjdk.jmh.Main "${@:2}" \
+        -foe true -prof gc -jvmArgsAppend "-XX:+Use${REKNIT_BENCH_GC:-G1}GC" \
+        "${options[@]}" -rf json -rff "$results/$1.json"
+}
+
+# Plain and woven code take turns; the table has the median of all rounds.
+if [ -n "$(selected StateOutsideBenchmark || true)" ]; then
+    for round in 1 2 3 4 5 6 7 8 9; do
+        for scopes in never before elsewhere; do
+            of_state "outside-$round-$scopes" "\.StateOutsideBenchmark\." -p scopes="$scopes"
+        done
+    done
+fi
+state="$(selected StateScopeBenchmark StateWriteBenchmark StateCommitBenchmark \
     StateRollbackBenchmark StateSizeBenchmark StateSizeCopiedBenchmark || true)"
 
 if [ -n "$state" ]; then
-    "${one_core[@]}" "${java[@]}" org.openjdk.jmh.Main "\.($state)\." \
-        -foe true -prof gc -jvmArgsAppend "-XX:+Use${REKNIT_BENCH_GC:-G1}GC" \
-        "${options[@]}" -rf json -rff "$results/state.json"
+    of_state state "\.($state)\."
 fi
 # Those that wait for a disk use all cores, as their contenders' own threads do. Folders are below target/.
 for threads in 1 8 64; do

@@ -2,9 +2,9 @@ package dev.reknit.benchmarks;
 
 import dev.reknit.benchmarks.state.Cells;
 import dev.reknit.benchmarks.state.OpenScope;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
@@ -13,12 +13,11 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Writes outside of scopes, by a class that is woven and by one that is not. More processes than elsewhere, since two in a
- * hundred are looked for.
+ * Writes outside of scopes, by a class that is woven and by one that is not. Tenths of a nanosecond are looked for, and the machine
+ * changes by more than that within seconds. So the processes are short, and {@code run.sh} has them take turns, many times.
  */
-@Fork(3)
-@Warmup(iterations = 2)
-@Measurement(iterations = 3)
+@Warmup(iterations = 3, time = 200, timeUnit = TimeUnit.MILLISECONDS)
+@Measurement(iterations = 2, time = 200, timeUnit = TimeUnit.MILLISECONDS)
 public class StateOutsideBenchmark extends StateBenchmark {
     @Param({"Plain", "Reknit"})
     public String by = "";

@@ -14,11 +14,18 @@ import java.util.List;
  */
 record Figure(double nanos, double spread, double bytes) {
     static Figure of(JsonNode result) {
-        JsonNode metric = result.get("primaryMetric");
+        return of(List.of(result));
+    }
+
+    /** Of all iterations of several runs of one benchmark. */
+    static Figure of(List<JsonNode> results) {
         List<Double> iterations = new ArrayList<>();
-        metric.get("rawData").forEach(fork -> fork.forEach(each -> iterations.add(each.asDouble())));
+        for (JsonNode result : results) {
+            result.at("/primaryMetric/rawData").forEach(fork -> fork.forEach(each -> iterations.add(each.asDouble())));
+        }
         double spread = (Collections.max(iterations) - Collections.min(iterations)) / 2;
-        double bytes = result.at("/secondaryMetrics/gc.alloc.rate.norm/score").asDouble();
+        double bytes =
+                results.get(0).at("/secondaryMetrics/gc.alloc.rate.norm/score").asDouble();
         return new Figure(Markdown.median(iterations), spread, bytes);
     }
 }

@@ -1,8 +1,10 @@
 package dev.reknit.benchmarks.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -12,13 +14,14 @@ import java.util.stream.StreamSupport;
 
 /** What it costs to be able to go back, and to do so: the results of JMH. */
 final class StateTable {
-    private final SortedMap<StateCase, Map<String, Figure>> cases = new TreeMap<>(StateCase.ORDER);
+    private final SortedMap<StateCase, Map<String, List<JsonNode>>> cases = new TreeMap<>(StateCase.ORDER);
     private final Set<String> options = new LinkedHashSet<>();
 
     void add(JsonNode result, Java java) {
         java.contender(contender(result.at("/params/by").asText()))
                 .ifPresent(by -> cases.computeIfAbsent(StateCase.of(result), any -> new LinkedHashMap<>())
-                        .put(by, Figure.of(result)));
+                        .computeIfAbsent(by, any -> new ArrayList<>())
+                        .add(result));
         StreamSupport.stream(result.at("/jvmArgs").spliterator(), false)
                 .map(JsonNode::asText)
                 .filter(each -> each.startsWith("-X"))
@@ -38,18 +41,18 @@ final class StateTable {
 
     String markdown() {
         Grid grid = new Grid("plain", "by hand");
-        cases.forEach((measured, figures) ->
-                figures.forEach((by, figure) -> grid.put(measured.title(), by, Markdown.time(figure))));
+        cases.forEach((measured, contenders) ->
+                contenders.forEach((by, runs) -> grid.put(measured.title(), by, Markdown.time(Figure.of(runs)))));
         return grid.markdown("time");
     }
 
     /** By contender and number of entries, the nanoseconds of ten changes and their rollback. */
     Map<String, SortedMap<Integer, Double>> sizes() {
         Map<String, SortedMap<Integer, Double>> sizes = new LinkedHashMap<>();
-        cases.forEach((measured, figures) -> {
+        cases.forEach((measured, contenders) -> {
             if (measured.isOfSizes()) {
-                figures.forEach((by, figure) ->
-                        sizes.computeIfAbsent(by, any -> new TreeMap<>()).put(measured.entries(), figure.nanos()));
+                contenders.forEach((by, runs) -> sizes.computeIfAbsent(by, any -> new TreeMap<>())
+                        .put(measured.entries(), Figure.of(runs).nanos()));
             }
         });
         return sizes;
