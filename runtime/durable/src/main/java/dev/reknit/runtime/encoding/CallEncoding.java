@@ -13,6 +13,7 @@ public final class CallEncoding {
 
     private final ClassTable classes;
     private final CallNumbers numbers = new CallNumbers();
+    private final int room;
     private StateWriter to;
 
     /** Knows objects that are there when the call is read. */
@@ -28,7 +29,13 @@ public final class CallEncoding {
 
     /** Creates one that describes classes in a table that others may use, too. */
     public CallEncoding(ClassTable classes) {
+        this(classes, 0);
+    }
+
+    /** The same, which leaves room for a few bytes of the caller's at the beginning of {@link #bytes}. They count as written. */
+    public CallEncoding(ClassTable classes, int room) {
         this.classes = classes;
+        this.room = room;
         to = new StateWriter(classes, numbers);
     }
 
@@ -37,7 +44,7 @@ public final class CallEncoding {
         if (to.bytes().length > MOST_KEPT) {
             to = new StateWriter(classes, numbers);
         }
-        to.cutTo(0);
+        to.cutTo(room);
         to.queue().clear();
         numbers.clear();
         return to;

@@ -85,7 +85,7 @@ final class CallNumbers extends Numbers {
         if (objects.length > FEW) {
             objects = new @Nullable Object[FEW];
             slots = new int[0];
-        } else {
+        } else if (count > 0) {
             Arrays.fill(objects, 0, count, null);
         }
         count = 0;

@@ -7,10 +7,16 @@ import dev.reknit.runtime.encoding.StateWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Takes the arguments of the calls on one object, one call after the other. For whoever has the object's lock. */
+/**
+ * Takes the arguments of the calls on one object, one call after the other, behind room for their {@link Entry}: to copy one array into the log takes a
+ * fraction of the time that it takes to put the numbers there one by one. For whoever has the object's lock.
+ */
 final class Arguments {
+    /** For the entry, and for the 0 that says that there are no {@link Identities}. */
+    private static final int ROOM = Entry.BYTES + Integer.BYTES;
+
     private final ClassTable classes = new ClassTable();
-    private final CallEncoding encoding = new CallEncoding(classes);
+    private final CallEncoding encoding = new CallEncoding(classes, ROOM);
     private int length;
 
     /** Says of which classes the arguments may be. */
@@ -30,7 +36,7 @@ final class Arguments {
      * @throws dev.reknit.StateCaptureException if one cannot be saved
      */
     void end(CallEncoding.Known known) {
-        length = encoding.end(known);
+        length = encoding.end(known) - ROOM;
     }
 
     /** The objects that the last call was given, directly or not. */
@@ -48,9 +54,20 @@ final class Arguments {
         return length;
     }
 
-    /** Writes what the last call was given. */
-    void writeTo(ByteBuffer to) {
-        to.put(encoding.bytes(), 0, length);
+    /** Takes the entry of the last call, at its beginning. */
+    byte[] entry() {
+        return encoding.bytes();
+    }
+
+    /** Writes that entry, and what the call was given. */
+    void writeTo(ByteBuffer to, Identities identities) {
+        byte[] bytes = encoding.bytes();
+        if (identities.isEmpty()) {
+            to.put(bytes, 0, ROOM + length);
+        } else {
+            identities.write(to.put(bytes, 0, Entry.BYTES));
+            to.put(bytes, ROOM, length);
+        }
     }
 
     /**

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.journal;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,16 +32,20 @@ record Entry(
     /** How long one is in a record of {@link RecordType#RETURNED}. */
     static final int BYTES = 2 * Integer.BYTES + 6 * Long.BYTES;
 
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    /** Writes one at the beginning of an array, as {@link #read} takes it. */
     static void write(
-            ByteBuffer to, long object, int method, RecordedInputs moment, long before, long after, int collections) {
-        to.putLong(object);
-        to.putInt(method);
-        to.putLong(moment.millis());
-        to.putLong(moment.nanos());
-        to.putLong(moment.seed());
-        to.putLong(before);
-        to.putLong(after);
-        to.putInt(collections);
+            byte[] to, long object, int method, RecordedInputs moment, long before, long after, int collections) {
+        LONGS.set(to, 0, object);
+        INTS.set(to, 8, method);
+        LONGS.set(to, 12, moment.millis());
+        LONGS.set(to, 20, moment.nanos());
+        LONGS.set(to, 28, moment.seed());
+        LONGS.set(to, 36, before);
+        LONGS.set(to, 44, after);
+        INTS.set(to, 52, collections);
     }
 
     static Entry read(int type, ByteBuffer from) {

@@ -71,6 +71,10 @@ public final class Identities implements CallEncoding.Known {
         return others;
     }
 
+    boolean isEmpty() {
+        return count == 0;
+    }
+
     /** How long they are in an entry. */
     int length() {
         return Integer.BYTES + count * EACH;

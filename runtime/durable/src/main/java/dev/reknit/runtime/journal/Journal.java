@@ -33,6 +33,7 @@ public final class Journal {
     /** Null if calls are written elsewhere. */
     private final @Nullable Store store;
 
+    private final int maxRecordBytes;
     private final LogIndex index;
     private final String name;
     private final @Nullable String key;
@@ -56,14 +57,12 @@ public final class Journal {
     /** The last record that {@linkplain #belongsToCall belongs to a call}. Read by callers without the lock; a later one only has them wait longer. */
     private volatile long behindCall;
 
-    /** The call that is being appended, and how: made once, since each call needs them. */
-    private int appendedMethod;
-
-    private @Nullable RecordedInputs appendedMoment;
     /** The last call that was within no other scope, to be used again. */
     private JournalGate.@Nullable JournaledCall outermost;
 
-    private final RecordWriter writeCall = this::writeCall;
+    /** Made once, since each call needs them. */
+    private final RecordWriter writeCall = to -> arguments.writeTo(to, identities);
+
     private final LongConsumer noteCall = this::noteCall;
 
     /** How many classes the log knows by the last declaration; -1 if there has to be one before the next entry. */
@@ -95,6 +94,7 @@ public final class Journal {
      */
     public Journal(@Nullable Store store, LogIndex index, String name, @Nullable String key, JournaledMethods methods) {
         this.store = store;
+        this.maxRecordBytes = store == null ? 0 : store.maxRecordBytes();
         this.index = index;
         this.name = name;
         this.key = key;
@@ -235,7 +235,7 @@ public final class Journal {
      * @throws StoreException if it cannot be written
      */
     public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
-        int most = store().maxRecordBytes() - LoggedPart.BYTES;
+        int most = maxRecordBytes - LoggedPart.BYTES;
         long last = 0;
         for (int i = 0; i < records.size(); i++) {
             byte[] record = records.get(i);
@@ -369,11 +369,11 @@ public final class Journal {
         identities.begin(owner, log);
         arguments.end(identities);
         int length = Entry.BYTES + identities.length() + arguments.length();
-        if (length > store().maxRecordBytes()) {
+        if (length > maxRecordBytes) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + this + " take " + length
                             + " bytes in the log; allowed: up to "
-                            + store().maxRecordBytes()
+                            + maxRecordBytes
                             + ". Enlarge the segments (reknit.store.<name>.segmentBytes), or pass them in several calls",
                     null);
         }
@@ -400,27 +400,11 @@ public final class Journal {
                 region = asked;
                 declare();
             }
-            appendedMethod = method.number();
-            if (appendedMoment != moment) { // To store a reference in an old object costs a fence with most collectors.
-                appendedMoment = moment;
-            }
+            Entry.write(arguments.entry(), number, method.number(), moment, hash, done.after(), done.collections());
             return append(RecordType.RETURNED, writeCall, noteCall);
         } catch (StoreException unwritten) {
             throw notMade(method, unwritten);
         }
-    }
-
-    private void writeCall(ByteBuffer to) {
-        Entry.write(
-                to,
-                number,
-                appendedMethod,
-                Objects.requireNonNull(appendedMoment),
-                hash,
-                done.after(),
-                done.collections());
-        identities.write(to);
-        arguments.writeTo(to);
     }
 
     private void noteCall(long position) {

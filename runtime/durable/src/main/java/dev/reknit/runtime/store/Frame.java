@@ -88,8 +88,7 @@ final class Frame {
         buffer.order(ByteOrder.BIG_ENDIAN)
                 .putInt(at + LENGTH, buffer.position() - at - HEADER)
                 .putLong(at + SEQUENCE, sequence)
-                .putInt(at + PLACE, place)
-                .putInt(at + TYPE, type << 24 | form << 16);
+                .putLong(at + PLACE, (long) place << 32 | (long) type << 24 | form << 16);
     }
 
     /** Gives a record the checksum of what it has now. Moves the position. */
