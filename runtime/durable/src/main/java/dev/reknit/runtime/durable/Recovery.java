@@ -274,6 +274,20 @@ final class Recovery implements ReplayListener {
     }
 
     @Override
+    public void uncompared(long position, String method) {
+        tellUncompared(durable, position, method);
+    }
+
+    /** Once for all objects of a store. */
+    static void tellUncompared(DurableObject durable, long position, String method) {
+        DurableStore store = durable.store();
+        if (store.isFirst("uncompared calls of " + method)) {
+            store.environment()
+                    .publish(new RecoveryEvent.Uncompared(durable.toString(), store.toString(), position, method));
+        }
+    }
+
+    @Override
     public boolean isGivenUp(long position) {
         return Stores.of(environment)
                 .givenUp(durable.type().store(), durable.type().type().getClassLoader())

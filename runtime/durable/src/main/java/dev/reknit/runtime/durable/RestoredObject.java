@@ -133,6 +133,11 @@ final class RestoredObject implements ReplayListener {
     }
 
     @Override
+    public void uncompared(long at, String method) {
+        Recovery.tellUncompared(durable, at, method);
+    }
+
+    @Override
     public boolean isGivenUp(long at) {
         return false;
     }

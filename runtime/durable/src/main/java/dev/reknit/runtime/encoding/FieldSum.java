@@ -105,16 +105,17 @@ final class FieldSum extends StateWriter {
 
     @Override
     public void putReference(@Nullable Object value) {
-        putLong(values.of(value, wasThere(value) ? 0 : depth));
+        putLong(value != null && wasThere(value) ? values.ofOld(value) : values.of(value, depth));
     }
 
     /** What can be changed is the same object again after a recovery; a record may be an equal one. */
-    private boolean wasThere(@Nullable Object value) {
+    private boolean wasThere(Object value) {
         for (int i = from; i < to; i++) {
             if (before[i] == value) {
                 return value instanceof Saveable
                         || value instanceof Date
-                        || (value != null && (value.getClass().isArray() || WrittenHash.isPlainHolder(value)));
+                        || value.getClass().isArray()
+                        || WrittenHash.isPlainHolder(value);
             }
         }
         return false;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.state.Additions;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.WrittenValues;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A false alarm would keep a program from starting, so the hash says when it cannot tell. It is {@linkplain #UNKNOWN unknown} if the call has met
  * a part of another state, or more than {@value #MOST} values. It also has the number of writes that were told. That is another where only one of two
- * processes has a collection that tells of them, or a checkpoint with the array; nothing is compared then.
+ * processes has a collection that tells of them, or a checkpoint with the array; nothing is compared then. Of a call that is run again,
+ * it also says whether it has {@linkplain #isWhole all} that was written.
  */
 public final class WrittenHash implements WrittenValues {
     /** In the place of a hash. */
@@ -71,13 +73,15 @@ public final class WrittenHash implements WrittenValues {
     private final FieldSum fields;
 
     /** What collections were given, and the call may still change: it counts as it is in the end, when copied collections are looked at, too. */
-    private final List<@Nullable Object> later = new ArrayList<>();
+    private final List<Object> later = new ArrayList<>();
 
     private long sum;
     private int writes;
 
     /** How many more values are looked at; negative if the hash is unknown. */
     private int left;
+
+    private boolean whole;
 
     private @Nullable HashedClass lastClass;
 
@@ -92,12 +96,22 @@ public final class WrittenHash implements WrittenValues {
 
     /** Whether two hashes of a call say that it has written other values. */
     public static boolean differ(long one, long other) {
-        return one != UNKNOWN && other != UNKNOWN && (one & COUNT) == (other & COUNT) && one != other;
+        return areComparable(one, other) && one != other;
     }
 
-    /** Another call begins. */
-    public void begin() {
+    /** Whether they could say so. */
+    public static boolean areComparable(long one, long other) {
+        return one != UNKNOWN && other != UNKNOWN && (one & COUNT) == (other & COUNT);
+    }
+
+    /**
+     * Another call begins.
+     *
+     * @param again whether it is run again; of others, nobody asks {@link #isWhole}, which takes time to find out
+     */
+    public void begin(boolean again) {
         end();
+        whole = again;
         sum = 0;
         writes = 0;
         left = MOST;
@@ -113,7 +127,7 @@ public final class WrittenHash implements WrittenValues {
     /** The hash of what was told since the call began. */
     public long value() {
         for (int i = 0; i < later.size(); i++) {
-            add(of(later.get(i), DEPTH), OF_LATER);
+            add(--left < 0 ? 0 : ofObject(later.get(i), DEPTH), OF_LATER);
         }
         end();
         return left < 0
@@ -121,10 +135,28 @@ public final class WrittenHash implements WrittenValues {
                 : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writes & COUNT);
     }
 
+    /** Once the {@link #value} was asked for, it is also about all that is new behind what was told. */
+    @Override
+    public boolean isWhole() {
+        return whole;
+    }
+
+    @Override
+    public void passedOver() {
+        whole = false;
+    }
+
+    /** What an object holds does not count. It need not if a checkpoint has it, or it tells of its changes itself. */
+    private void passOver(Object value) {
+        if (whole && !Digest.tells(value) && !(value instanceof TrackedCollection) && !table.isKnown(value)) {
+            whole = false;
+        }
+    }
+
     @Override
     public void given(@Nullable Object value) {
         long plain = Digest.of(value);
-        if (plain != SOMETHING) {
+        if (value == null || plain != SOMETHING) {
             left--;
             add(plain, 1);
         } else if (later.size() < MOST) {
@@ -185,18 +217,27 @@ public final class WrittenHash implements WrittenValues {
             return 0;
         }
         long plain = Digest.of(value);
-        if (plain != SOMETHING || depth <= 0) {
-            return plain;
+        if (plain == SOMETHING && depth <= 0) {
+            passOver(value);
         }
+        return plain != SOMETHING || depth <= 0 ? plain : ofObject(value, depth);
+    }
+
+    /** Of what a field has referred to before the call. */
+    long ofOld(Object value) {
+        return --left < 0 ? 0 : Digest.of(value);
+    }
+
+    private long ofObject(Object value, int depth) {
         HashedClass type = classOf(value);
-        if (value instanceof Record) {
+        if (type.components.length > 0) {
             return SOMETHING + ofComponents(value, type.components, depth - 1);
         }
         if (type.isWoven) {
             boolean isOwner = type.hasLock && SaveableSerializer.listener(value) instanceof StateOwner;
             return SOMETHING + (!isOwner && isOwn(value, type) ? fields.ofAll((Saveable) value, depth - STEP) : 0);
         }
-        return SOMETHING + (depth == DEPTH ? ofWritten(value) : 0) + ofContents(value, depth - 1);
+        return SOMETHING + (depth == DEPTH ? ofWritten(value) : ofContents(value, depth - 1));
     }
 
     /** These count only where the call itself has put them: others may have been changed without a word. */
@@ -214,7 +255,7 @@ public final class WrittenHash implements WrittenValues {
         } else if (value instanceof double[] numbers && numbers.length <= MOST) {
             return Arrays.hashCode(numbers);
         }
-        return value.getClass() == Date.class ? value.hashCode() : 0;
+        return value.getClass() == Date.class ? value.hashCode() : ofContents(value, DEPTH - 1);
     }
 
     /** Whether it is a collection or an atomic whose contents count where a call puts it. */
@@ -242,8 +283,11 @@ public final class WrittenHash implements WrittenValues {
         if (value instanceof Optional<?> optional) {
             return of(optional.orElse(null), depth);
         }
-        boolean isImmutable = value.getClass().getName().startsWith("java.util.ImmutableCollections$");
-        return isImmutable ? ofElements(value, MOST_ELEMENTS, depth) : 0;
+        if (value.getClass().getName().startsWith("java.util.ImmutableCollections$")) {
+            return ofElements(value, MOST_ELEMENTS, depth);
+        }
+        passOver(value);
+        return 0;
     }
 
     private long ofElements(Object value, int most, int depth) {
@@ -256,6 +300,8 @@ public final class WrittenHash implements WrittenValues {
             for (Map.Entry<?, ?> each : all.entrySet()) {
                 contents += Digest.mix(Digest.mix(1, of(each.getKey(), depth)), of(each.getValue(), depth));
             }
+        } else {
+            passOver(value);
         }
         return contents;
     }

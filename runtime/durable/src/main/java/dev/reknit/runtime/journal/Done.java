@@ -20,6 +20,9 @@ final class Done {
     /** As {@link WrittenHash} has it. */
     private long written;
 
+    /** Whether that has all that was written. */
+    private boolean whole;
+
     /**
      * Looks what a call did.
      *
@@ -37,6 +40,7 @@ final class Done {
                 Digest.mix(Digest.mix(before, digests.fields()), outcome),
                 folded == 0 && changes != 0 ? 1 : folded,
                 values == null ? WrittenHash.UNKNOWN : values.value());
+        whole = values != null && values.isWhole();
     }
 
     /** The same, as the first version of the log has it. */
@@ -78,5 +82,13 @@ final class Done {
             return !(replacedSame && wroteOther);
         }
         return replacedSame && first.collections() == collections && !wroteOther;
+    }
+
+    /** Whether {@link #isAs} would have found any difference. Of what is copied, it cannot tell all. */
+    boolean isComparedWhole(Entry first) {
+        return whole
+                && first.collections() != 0
+                && collections != 0
+                && WrittenHash.areComparable((first.after() ^ replaced) >>> WRITTEN_FROM, written);
     }
 }

@@ -330,7 +330,7 @@ public final class JournalGate {
                 values = hash;
             }
             if (hash != null) {
-                hash.begin();
+                hash.begin(moment == null);
                 log.beginRepeatable(hash);
             }
         }

@@ -8,7 +8,9 @@ import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +44,9 @@ final class Replay implements RecordReader {
 
     /** The methods that have diverged. */
     private final Set<String> toldOf = new HashSet<>();
+
+    /** Those of which a call could be compared only in part. */
+    private final Set<JournaledMethod> uncompared = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
     private long lastRun;
 
@@ -230,12 +235,23 @@ final class Replay implements RecordReader {
         if (thrown != null) {
             throw threw(position, entry, method, thrown);
         }
-        if (!journal.wasTakenBack() && entry.returned()) {
-            if (journal.lastDone().isAs(entry)) {
-                journal.hash(entry.after());
-            } else {
-                diverged(position, method.toString(), entry.after());
-            }
+        if (!journal.wasTakenBack()) {
+            compare(position, entry, method);
+        }
+    }
+
+    /** An entry that does not say that its call returned is compared with the next one, by what it has replaced. */
+    private void compare(long position, Entry entry, JournaledMethod method) {
+        Done now = journal.lastDone();
+        if (!now.isAs(entry)) {
+            diverged(position, method.toString(), entry.after());
+            return;
+        }
+        if (entry.returned()) {
+            journal.hash(entry.after());
+        }
+        if (!now.isComparedWhole(entry) && uncompared.add(method)) {
+            listener.uncompared(position, method.toString());
         }
     }
 

@@ -18,6 +18,9 @@ public interface ReplayListener {
      */
     void diverged(long position, String method);
 
+    /** An entry was run and has not diverged, but not all that it did could be compared. Told once for each method. */
+    void uncompared(long position, String method);
+
     /** Whether the user has said that an entry may be lost if it cannot be run. */
     boolean isGivenUp(long position);
 

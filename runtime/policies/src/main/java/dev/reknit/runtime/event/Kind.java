@@ -123,6 +123,12 @@ public enum Kind {
             "saved fields that no field takes are kept; one that was renamed needs @FormerNames"),
     /** {@link RecoveryEvent.Diverged}. */
     RECOVERY_DIVERGED("recovery", Severity.ERROR, "a call did something else when it was run again"),
+    /** {@link RecoveryEvent.Uncompared}. */
+    RECOVERY_UNCOMPARED(
+            "recovery",
+            Severity.INFO,
+            "a call that was run again could be compared with the first only in part; harmless if it reads nothing but its"
+                    + " arguments and the state"),
     /** {@link RecoveryEvent.GaveUp}. */
     RECOVERY_GAVE_UP("recovery", Severity.WARN, "call that could not be made again is given up, as was asked for"),
     /** An {@link ExtensionEvent}, which has a topic, a severity and a message of its own. */

@@ -97,6 +97,27 @@ public sealed interface RecoveryEvent extends Event {
     }
 
     /**
+     * A journaled call was run again, and nothing says that it has done something else than at first; but not all that it did could be compared. Told
+     * once for each method and store.
+     *
+     * @param position of its entry in the log
+     */
+    record Uncompared(String object, String store, long position, String method) implements RecoveryEvent {
+        @Override
+        public Kind kind() {
+            return Kind.RECOVERY_UNCOMPARED;
+        }
+
+        @Override
+        public void fields(Fields to) {
+            to.put("object", object);
+            to.put("store", store);
+            to.put("position", position);
+            to.put("method", method);
+        }
+    }
+
+    /**
      * A journaled call could not be run again and is taken as one that did not happen, since {@code reknit.store.<name>.giveUp} names it.
      *
      * @param position of its entry in the log

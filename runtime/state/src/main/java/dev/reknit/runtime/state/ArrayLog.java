@@ -140,6 +140,8 @@ public final class ArrayLog {
     static void tell(Object array, int index, WrittenValues to) {
         if (to.follows(array)) {
             element(array, index, to);
+        } else {
+            to.passedOver();
         }
     }
 
@@ -147,6 +149,7 @@ public final class ArrayLog {
     static void tell(Object array, Object before, WrittenValues to) {
         int length = Array.getLength(array);
         if (length > MOST_COMPARED || !to.follows(array)) {
+            to.passedOver();
             return;
         }
         for (int i = 0; i < length; i++) {

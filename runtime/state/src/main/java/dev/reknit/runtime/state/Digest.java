@@ -26,6 +26,11 @@ public final class Digest {
         return isValue(value) ? value.hashCode() : SOMETHING;
     }
 
+    /** Whether its hash says what it is. */
+    public static boolean tells(Object value) {
+        return value instanceof Enum || isValue(value);
+    }
+
     /** Of an object that is no value, unless it is a constant. */
     static long ofHolder(@Nullable Object holder) {
         return holder instanceof Enum<?> constant ? constant.name().hashCode() : SOMETHING;

@@ -89,7 +89,25 @@ final class LoggedEntries {
             ArrayLog.tell(Objects.requireNonNull(references[end - 1]), (int) log.numbers[endOfNumbers - 1], to);
         } else if (how == ArrayLog.WHOLE) {
             ArrayLog.tell(Objects.requireNonNull(references[end - 1]), Objects.requireNonNull(references[first]), to);
+        } else if (to.isWhole() && how.isAboutState && !tellsPlace(how, first, end)) {
+            to.passedOver();
         }
+    }
+
+    /** Whether the digest of an entry tells which part of a collection was changed. Not if it has many elements, of which any may have gone or moved. */
+    private boolean tellsPlace(Undo how, int first, int end) {
+        if (!how.isOfCollections) {
+            return false;
+        }
+        if (how.key != 0) {
+            Object key = key(how, first, end);
+            return key == null || Digest.tells(key);
+        }
+        return how.hasIndex() && !(log.references[end - 1] instanceof Object[] many && many.length > 0);
+    }
+
+    private @Nullable Object key(Undo how, int first, int end) {
+        return log.references[how.key > 0 ? first + how.key : end + how.key];
     }
 
     /** As {@link UndoLog#changedSince}. */
@@ -114,7 +132,6 @@ final class LoggedEntries {
         @Nullable Object[] references = log.references;
         Object changed =
                 how.changed(first == end ? null : references[first], first == end ? null : references[end - 1]);
-        int keyAt = how.key;
         if (changed == null) {
             return;
         }
@@ -122,8 +139,8 @@ final class LoggedEntries {
             to.copied(several);
         } else if (how == ArrayLog.WHOLE) {
             to.copiedArray(changed, Objects.requireNonNull(references[first]));
-        } else if (keyAt != 0) {
-            to.changed(changed, references[keyAt > 0 ? first + keyAt : end + keyAt]);
+        } else if (how.key != 0) {
+            to.changed(changed, key(how, first, end));
         } else {
             to.changed(changed);
         }

@@ -62,6 +62,11 @@ public abstract class Undo {
         return first instanceof TrackedCollection ? first : this;
     }
 
+    /** Whether the numbers of the entry say where in a collection it is about. */
+    protected boolean hasIndex() {
+        return false;
+    }
+
     /**
      * Where in the entry the key is that it is about, or the element of a set: 1 for the second reference, -2 for the last but one, 0 if it is about
      * the whole object.

@@ -20,6 +20,12 @@ public interface WrittenValues {
     /** Whether it is to be told of the elements of an array. */
     boolean follows(Object array);
 
+    /** Whether it wants to know if it has all that was written, and has so far. */
+    boolean isWhole();
+
+    /** Something was changed that is neither told nor in a digest. */
+    void passedOver();
+
     /** Whether it is to be told when an object that was copied has been changed. */
     boolean followsCopied(Object object);
 

@@ -14,7 +14,7 @@ final class ArrayDequeUndo {
 
     private ArrayDequeUndo() {}
 
-    private static final class AddedUndo extends CollectionUndo {
+    private static final class AddedUndo extends IndexedUndo {
         @Override
         protected void undo(UndoLog log) {
             boolean first = log.takeNumber() != 0;
@@ -32,7 +32,7 @@ final class ArrayDequeUndo {
         }
     }
 
-    private static final class RemovedUndo extends CollectionUndo {
+    private static final class RemovedUndo extends IndexedUndo {
         @Override
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {

@@ -14,7 +14,7 @@ final class ArrayListUndo {
 
     private ArrayListUndo() {}
 
-    private static final class SetUndo extends CollectionUndo {
+    private static final class SetUndo extends IndexedUndo {
         @Override
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {
@@ -29,7 +29,7 @@ final class ArrayListUndo {
         }
     }
 
-    private static final class RemovedUndo extends CollectionUndo {
+    private static final class RemovedUndo extends IndexedUndo {
         @Override
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {
@@ -49,7 +49,7 @@ final class ArrayListUndo {
     }
 
     /** A range had other elements, perhaps fewer or more. */
-    private static final class SplicedUndo extends CollectionUndo {
+    private static final class SplicedUndo extends IndexedUndo {
         @Override
         @SuppressWarnings("unchecked")
         protected void undo(UndoLog log) {
