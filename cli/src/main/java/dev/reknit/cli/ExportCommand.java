@@ -1,7 +1,9 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.view.Json;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -17,7 +19,8 @@ import picocli.CommandLine.Spec;
         name = "export",
         mixinStandardHelpOptions = true,
         description = {
-            "Writes the states of all objects, or of those with a name, as JSON: a line for each object.",
+            "Writes the newest checkpoints of all objects, or of those with a name, as JSON: a line for each object. The error"
+                    + " stream names the objects that have later calls.",
             "Changes nothing; the store may be in use."
         })
 final class ExportCommand implements Callable<Integer> {
@@ -42,7 +45,8 @@ final class ExportCommand implements Callable<Integer> {
     public Integer call() {
         try (Store store = object.view()) {
             at.check(store);
-            List<StoredObject> selected = object.select(Holdings.of(store));
+            Holdings holdings = Holdings.of(store);
+            List<StoredObject> selected = object.select(holdings);
             for (StoredObject each : selected) {
                 if (each.checkpoints().stream().anyMatch(checkpoint -> at.isAtOrAfter(checkpoint.snapshot()))) {
                     Checkpoint checkpoint = each.at(at);
@@ -54,7 +58,26 @@ final class ExportCommand implements Callable<Integer> {
                     spec.commandLine().getOut().println(Json.of(map));
                 }
             }
+            if (at.equals(PointInTime.NEWEST)) {
+                tellOfLater(holdings.calls(store, selected, ExportCommand::exportedUpTo));
+            }
         }
         return 0;
+    }
+
+    private static long exportedUpTo(StoredObject holding) {
+        return holding.checkpoints().isEmpty()
+                ? 0
+                : holding.at(PointInTime.NEWEST).position();
+    }
+
+    private void tellOfLater(Map<Identity, Long> calls) {
+        PrintWriter err = spec.commandLine().getErr();
+        calls.forEach((identity, count) -> err.println(identity + ": "
+                + (count == 1 ? "1 call is" : count + " calls are") + " in no checkpoint, and not exported."));
+        if (!calls.isEmpty()) {
+            err.println(
+                    "To export all, have the program write checkpoints while it has these objects: reknit checkpoint PID");
+        }
     }
 }

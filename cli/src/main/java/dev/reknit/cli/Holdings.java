@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** All objects of a store, by the heads of its snapshots and its log. */
@@ -90,24 +92,42 @@ final class Holdings {
         return marks.get(call);
     }
 
-    private static boolean isKeptOf(long object, UnitRecord unit) {
-        return unit.kind().isKept() && unit.parts().stream().anyMatch(each -> each.object() == object);
-    }
-
     /** How many calls on an object behind a position happened, atomic ones that changed it among them. */
     long calls(Store store, StoredObject holding, long after) {
-        LoggedObject logged = holding.logged();
-        if (logged == null || logged.last() <= after) {
-            return 0;
-        }
-        long[] calls = {0};
-        store.read(Math.max(store.first(), after + 1), (position, type, data) -> {
-            if (RecordType.isCall(type) && data.getLong() == logged.number() && mark(position) == null) {
-                calls[0]++;
-            } else if (type == RecordType.UNIT && isKeptOf(logged.number(), UnitRecord.read(data))) {
-                calls[0]++;
+        return calls(store, List.of(holding), any -> after).getOrDefault(holding.identity(), 0L);
+    }
+
+    /** The same for those of several objects that have any, in one pass over the log. */
+    Map<Identity, Long> calls(Store store, List<StoredObject> objects, ToLongFunction<StoredObject> after) {
+        Map<Long, StoredObject> behind = new HashMap<>();
+        long from = Long.MAX_VALUE;
+        for (StoredObject each : objects) {
+            LoggedObject logged = each.logged();
+            if (logged != null && logged.last() > after.applyAsLong(each)) {
+                behind.put(logged.number(), each);
+                from = Math.min(from, after.applyAsLong(each) + 1);
             }
-        });
-        return calls[0];
+        }
+        Map<Identity, Long> calls = new LinkedHashMap<>();
+        if (!behind.isEmpty()) {
+            store.read(
+                    Math.max(store.first(), from),
+                    (position, type, data) -> called(position, type, data)
+                            .mapToObj(behind::get)
+                            .filter(each -> each != null && position > after.applyAsLong(each))
+                            .forEach(each -> calls.merge(each.identity(), 1L, Long::sum)));
+        }
+        return calls;
+    }
+
+    /** The numbers of the objects that a record is a call on, if that happened. */
+    private LongStream called(long position, int type, ByteBuffer data) {
+        if (type == RecordType.UNIT) {
+            UnitRecord unit = UnitRecord.read(data);
+            return unit.kind().isKept()
+                    ? unit.parts().stream().mapToLong(UnitRecord.Part::object).distinct()
+                    : LongStream.empty();
+        }
+        return RecordType.isCall(type) && mark(position) == null ? LongStream.of(data.getLong()) : LongStream.empty();
     }
 }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.reknit.Durability;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -121,6 +124,34 @@ class LogTest {
                 .contains(
                         "an object that is not known any more a call (what declares it is in a part of the log that is"
                                 + " not there any more)");
+    }
+
+    @Test
+    void export_namesTheObjectsWhoseCallsItLeavesOut(@TempDir Path copy) {
+        assertThat(Shelf.run("export", folder).err()).isEmpty();
+        Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+        try (Environment.Binding ignored = environment.bind()) {
+            Stores.of(environment).bind("default", FolderStore.open(folder, Shelf.SETTINGS));
+            OrderBook main = new OrderBook("main");
+            main.place(15, "tea", 1);
+            main.place(16, "tea", 1);
+            new OrderBook("north").place(1, "salt", 1);
+            assertThat(Shelf.run("copy", folder, copy.resolve("store")).code()).isZero();
+        } finally {
+            Stores.of(environment).close();
+        }
+
+        Shelf.Said said = Shelf.run("export", copy.resolve("store"));
+
+        assertThat(said.out().lines()).hasSize(2);
+        assertThat(said.err().lines())
+                .containsExactly(
+                        "com.acme.OrderBook \"main\": 2 calls are in no checkpoint, and not exported.",
+                        "com.acme.OrderBook \"north\": 1 call is in no checkpoint, and not exported.",
+                        "To export all, have the program write checkpoints while it has these objects: reknit checkpoint PID");
+        assertThat(Shelf.run("export", copy.resolve("store"), "OrderBook", "spare")
+                        .err())
+                .isEmpty();
     }
 
     @Test
