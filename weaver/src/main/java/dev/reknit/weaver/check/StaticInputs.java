@@ -15,7 +15,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /**
  * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters,
- * generators and thread locals change though the field is final, and sources in other classes and in libraries that are not recorded.
+ * generators and thread locals change though the field is final, system properties, and sources in other classes and in libraries that are not recorded.
  */
 final class StaticInputs {
     private static final Set<String> CHANGING = Set.of(
@@ -33,6 +33,13 @@ final class StaticInputs {
 
     /** What threads keep for themselves only since it cannot be shared. */
     private static final Pattern TOOLS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest);>;");
+
+    private static final Set<String> OF_PROPERTIES = Set.of(
+            "java/lang/System.getProperty",
+            "java/lang/System.getProperties",
+            "java/lang/Boolean.getBoolean",
+            "java/lang/Integer.getInteger",
+            "java/lang/Long.getLong");
 
     private StaticInputs() {}
 
@@ -54,6 +61,8 @@ final class StaticInputs {
                             "uses the static field " + Surroundings.simpleName(each.owner()) + "." + each.name()
                                     + ", which is no part of the object and may hold something else when the call is run again; make it a field of"
                                     + " the object, or let the caller pass what it needs");
+                } else if (OF_PROPERTIES.contains(each.owner() + "." + each.name())) {
+                    warnOfProperty(at, owner, problems);
                 } else if (isLibrary.test(each.owner())) {
                     LibraryInputs.of(at.index(), code, each)
                             .ifPresent(input -> warnOfLibrary(at, each, input, problems));
@@ -64,6 +73,13 @@ final class StaticInputs {
                 }
             }
         }
+    }
+
+    private static void warnOfProperty(Subject at, String reader, Problems problems) {
+        problems.warning(
+                at,
+                "reads a system property in " + Surroundings.simpleName(reader)
+                        + ", which may be another when the call is run again; let the caller read it, and pass what it got");
     }
 
     private static void warnOfThreads(Subject at, Set<String> threads, String input, Problems problems) {

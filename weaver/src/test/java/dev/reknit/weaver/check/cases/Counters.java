@@ -31,6 +31,10 @@ final class Counters {
         return PREFIX + FORMAT.get().format(number);
     }
 
+    static String prefix() {
+        return System.getProperty("prefix", "");
+    }
+
     static String user() {
         return USER.get();
     }

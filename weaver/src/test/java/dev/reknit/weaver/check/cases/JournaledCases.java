@@ -420,6 +420,20 @@ final class JournaledCases {
 
         @Journaled
         @Expect(
+                "warning: @Journaled: reads a system property in WithHelpers, which may be another when the call is run again; let the caller read it, and pass what it got")
+        void byProperty() {
+            last = Long.getLong("first", 0);
+        }
+
+        @Journaled
+        @Expect(
+                "warning: @Journaled: reads a system property in Counters, which may be another when the call is run again; let the caller read it, and pass what it got")
+        void byPropertyOfAHelper() {
+            last = Counters.prefix().length();
+        }
+
+        @Journaled
+        @Expect(
                 "warning: @Journaled: asks ThreadLocalRandom.current() in Counters, which gives something else when the call is run again; let the caller ask, and pass what it got")
         void byChance() {
             last = Counters.any();
