@@ -155,10 +155,9 @@ public final class WrittenHash implements WrittenValues {
 
     @Override
     public void given(@Nullable Object value) {
-        long plain = Digest.of(value);
-        if (value == null || plain != SOMETHING) {
+        if (value == null || Digest.tells(value)) {
             left--;
-            add(plain, 1);
+            add(Digest.of(value), 1);
         } else if (later.size() < MOST) {
             later.add(value);
         } else {

@@ -35,7 +35,7 @@ class PlainCollectionsTest {
         SET,
         KEY,
         VALUE,
-        MERGED_VALUE,
+        REPLACED_VALUES,
         NEW_OBJECT
     }
 
@@ -92,7 +92,7 @@ class PlainCollectionsTest {
                 case SET -> set.add(id);
                 case KEY -> map.put(id, 0);
                 case VALUE -> map.put(77, id);
-                case MERGED_VALUE -> map.replaceAll((key, value) -> id + key);
+                case REPLACED_VALUES -> map.replaceAll((key, value) -> id + key);
                 case NEW_OBJECT -> {
                     Ticket ticket = new Ticket();
                     tickets.add(ticket);

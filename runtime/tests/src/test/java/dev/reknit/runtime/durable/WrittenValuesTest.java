@@ -249,6 +249,14 @@ class WrittenValuesTest {
         assertIsTold("Bill.change(int,Change)", bill -> bill.change(map, change));
     }
 
+    /** Its hash is also that of all objects that are no values. */
+    @ParameterizedTest
+    @MethodSource("changes")
+    void theNumberOne_isAValueAsOthersAre(int map, Change change) {
+        crashAfter(bill -> bill.change(map, change));
+        assertThat(divergedAt(1)).containsExactly("Bill.change(int,Change)");
+    }
+
     @Test
     void argumentsOfAMessage_doNotCount() {
         crashAfter(Bill::formatThePrice);
