@@ -7,6 +7,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -104,23 +105,25 @@ final class EarlyReads {
 
     private void tell(@Nullable Site reader) {
         told = true;
-        if (durable.store().isFirst("early reads of " + durable.identity().name())) {
-            durable.store()
-                    .notice((reader == null ? "A method" : reader) + " has read " + durable
-                            + " before a call of another thread was safe, so a crash can take back what it saw. Where"
-                            + " that matters, annotate the methods that read with @Checkpointed: they wait then");
-        }
+        notice(
+                reader,
+                " before a call of another thread was safe, so a crash can take back what it saw. Where that matters,");
     }
 
     /** Nobody can tell whether the reader is a part of the call, as in a parallel stream. */
     private void tellOfOverlap(@Nullable Site reader) {
         toldOfOverlap = true;
-        if (durable.store()
-                .isFirst("reads during calls of " + durable.identity().name())) {
+        notice(
+                reader,
+                " during a call of another thread, so a failure or a crash can take back what it saw. That is"
+                        + " harmless if the call itself has it read, as by a parallel stream. Otherwise, where it matters,");
+    }
+
+    /** Once for all objects of a name. */
+    private void notice(@Nullable Site reader, String when) {
+        if (durable.store().isFirst(List.of(durable.identity().name(), when))) {
             durable.store()
-                    .notice((reader == null ? "A method" : reader) + " has read " + durable
-                            + " during a call of another thread, so a failure or a crash can take back what it saw. That is"
-                            + " harmless if the call itself has it read, as by a parallel stream. Otherwise, where it matters,"
+                    .notice((reader == null ? "A method" : reader) + " has read " + durable + when
                             + " annotate the methods that read with @Checkpointed: they wait then");
         }
     }

@@ -296,7 +296,7 @@ public final class JournalGate {
             if (!objects.isEmpty()) {
                 given = objects;
             }
-            if (method.durability() != Durability.ASYNC) {
+            if (method.isAwaitedByReaders()) {
                 owner.beginsAwaited();
             }
             begin();
@@ -418,7 +418,7 @@ public final class JournalGate {
             JournaledMethod called = Objects.requireNonNull(method);
             object.saveReferred();
             position = journal.append(called, inputs);
-            if (called.durability() != Durability.ASYNC) {
+            if (called.isAwaitedByReaders()) {
                 object.willAwait(position);
             }
         }

@@ -13,12 +13,19 @@ import java.util.stream.Collectors;
  *
  * @param number its number in declarations that are made from now on
  * @param handle takes the object and an array of the arguments
+ * @param added whether the runtime has added it, so that it reads nothing from outside, and changes nothing that a reader relies on
  */
 record JournaledMethod(
-        int number, String name, int version, Durability durability, Method method, MethodHandle handle) {
+        int number,
+        String name,
+        int version,
+        Durability durability,
+        Method method,
+        MethodHandle handle,
+        boolean added) {
     static final MethodType FORM = MethodType.methodType(Object.class, Object.class, Object[].class);
 
-    static JournaledMethod of(int number, Method method, MethodHandle direct) {
+    static JournaledMethod of(int number, Method method, MethodHandle direct, boolean added) {
         Journaled journaled = method.getAnnotation(Journaled.class);
         return new JournaledMethod(
                 number,
@@ -28,7 +35,13 @@ record JournaledMethod(
                 method,
                 direct.asFixedArity()
                         .asSpreader(Object[].class, method.getParameterCount())
-                        .asType(FORM));
+                        .asType(FORM),
+                added);
+    }
+
+    /** Whether others who read the object have to mind that a call of it is not safe yet. */
+    boolean isAwaitedByReaders() {
+        return durability != Durability.ASYNC && !added;
     }
 
     String descriptor() {

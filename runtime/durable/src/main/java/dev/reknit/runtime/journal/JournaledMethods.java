@@ -45,7 +45,7 @@ public final class JournaledMethods {
      * @param call makes a call; takes the object before these
      */
     public JournaledMethods and(Method method, MethodHandle call) {
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, call);
+        JournaledMethod made = JournaledMethod.of(methods.size(), method, call, true);
         byEntry.put(made.entry(), made);
         methods.add(made);
         byMethod.put(method, made);
@@ -80,7 +80,7 @@ public final class JournaledMethods {
             }
             return;
         }
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, handle(method, lookup));
+        JournaledMethod made = JournaledMethod.of(methods.size(), method, handle(method, lookup), false);
         JournaledMethod other = byEntry.putIfAbsent(made.entry(), made);
         if (other != null) {
             throw new IllegalStateException("@Journaled methods " + other + " and " + made + " are both " + made.entry()

@@ -250,7 +250,7 @@ final class Replay implements RecordReader {
         if (entry.returned()) {
             journal.hash(entry.after());
         }
-        if (!now.isComparedWhole(entry) && uncompared.add(method)) {
+        if (!now.isComparedWhole(entry) && !method.added() && uncompared.add(method)) {
             listener.uncompared(position, method.toString());
         }
     }

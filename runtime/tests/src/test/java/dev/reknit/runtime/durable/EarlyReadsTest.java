@@ -110,6 +110,26 @@ class EarlyReadsTest {
         }
     }
 
+    @Checkpointed
+    static final class Desk {
+        private final Outbox<String> mails;
+        private int count;
+
+        Desk(Outbox.Handler<String> handler) {
+            mails = new Outbox<>(handler);
+        }
+
+        @Journaled
+        void mail(String text) {
+            mails.add(text);
+            count++;
+        }
+
+        int count() {
+            return count;
+        }
+    }
+
     static final class Office {
         private int asked;
 
@@ -274,6 +294,19 @@ class EarlyReadsTest {
             ADDED.set(() -> CompletableFuture.supplyAsync(hall::count).join());
             hall.takeAsync("B1");
             hall.takeUnjournaled("B2");
+            assertThat(notices(world)).isEmpty();
+        }
+    }
+
+    @Test
+    void readWhileAnOutboxNotesADelivery_isNotTold() {
+        try (World world = new World(store)) {
+            CompletableFuture<Runnable> reader = new CompletableFuture<>();
+            CompletableFuture<Integer> read = new CompletableFuture<>();
+            Desk desk = new Desk(text -> store.meanwhile.set(reader.join()));
+            desk.mail("thanks");
+            reader.complete(() -> read.complete(desk.count()));
+            assertThat(read.join()).isOne();
             assertThat(notices(world)).isEmpty();
         }
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -36,6 +37,10 @@ class OutboxTest {
     @Checkpointed(name = "letters")
     static final class Letters extends Shelf {
         private final Outbox<String> letters;
+
+        /** Is copied by each call, if there is one. */
+        @Nullable
+        StringBuilder draft;
 
         Letters(Outbox.Handler<String> handler) {
             super("main");
@@ -119,6 +124,23 @@ class OutboxTest {
             awaitEmpty(letters);
         }
         assertThat(told).isEmpty();
+    }
+
+    @Test
+    void notesOfDeliveries_areNotNamedAsCallsOfTheProgram() throws Exception {
+        World world = new World(disk);
+        Letters letters = new Letters(tell);
+        letters.draft = new StringBuilder();
+        letters.write("one", false);
+        assertThat(told(1)).containsExactly("one");
+        awaitEmpty(letters);
+        world.crash(disk, NOTHING_UNSAFE_KEPT);
+        try (World next = new World(disk)) {
+            assertThat(new Letters(tell).draft).isEmpty();
+            assertThat(next.events(RecoveryEvent.Uncompared.class))
+                    .extracting(RecoveryEvent.Uncompared::method)
+                    .containsExactly("Letters.write(String,boolean)");
+        }
     }
 
     @Test
