@@ -1,25 +1,28 @@
 package dev.reknit.runtime.atomic;
 
+import dev.reknit.runtime.jmx.Description;
+
 /** An atomic method. Calls that are part of another one are not counted. */
+@Description("An atomic method")
 public interface AtomicMXBean {
-    /** Calls whose changes were kept. */
+    @Description("Calls whose changes were kept")
     long getCommitted();
 
-    /** Calls that have changed nothing, since they failed. */
+    @Description("Calls that have changed nothing, since they failed")
     long getRolledBack();
 
-    /** Calls of which it is known only in the next process whether their changes are kept. */
+    @Description("Calls of which it is known only in the next process whether their changes are kept")
     long getInDoubt();
 
-    /** Durable objects that were changed, all calls together. */
+    @Description("Durable objects that were changed, all calls together")
     long getObjects();
 
-    /** How often a call had to wait for an object. */
+    @Description("How often a call had to wait for an object")
     long getWaits();
 
-    /** How often a call has waited for too long. */
+    @Description("How often a call has waited for too long")
     long getTimeouts();
 
-    /** How often calls waited for each other in a circle. */
+    @Description("How often calls waited for each other in a circle")
     long getDeadlocks();
 }

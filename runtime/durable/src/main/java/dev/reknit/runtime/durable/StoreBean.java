@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.jmx.DescribedBean;
 import dev.reknit.runtime.view.StoreView;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
@@ -7,12 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import javax.management.JMException;
-import javax.management.MBeanInfo;
 import javax.management.MBeanOperationInfo;
 import javax.management.MBeanParameterInfo;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
-import javax.management.StandardMBean;
 
 /** Shows a store to JMX. */
 final class StoreBean implements StoreMXBean {
@@ -44,25 +43,10 @@ final class StoreBean implements StoreMXBean {
         return server.registerMBean(new Described(this), name).getObjectName();
     }
 
-    /** With the words that an operator sees beside attributes and operations. */
-    private static final class Described extends StandardMBean {
+    /** With the words that an operator sees beside parameters. */
+    private static final class Described extends DescribedBean {
         Described(StoreBean bean) {
-            super(bean, StoreMXBean.class, true);
-        }
-
-        @Override
-        protected String getDescription(MBeanInfo info) {
-            return "A store with durable objects";
-        }
-
-        @Override
-        protected String getDescription(MBeanOperationInfo operation) {
-            return switch (operation.getName()) {
-                case "status" -> "How things stand with an object";
-                case "backUp" -> "Makes a backup of the store, and waits for it";
-                case "checkpoint" -> "Writes a checkpoint of an object, and waits for it";
-                default -> "Writes a checkpoint of each object that was changed since its last one, and waits for them";
-            };
+            super(bean, StoreMXBean.class);
         }
 
         @Override

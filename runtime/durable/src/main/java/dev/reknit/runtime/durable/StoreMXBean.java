@@ -1,37 +1,39 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.jmx.Description;
 import java.util.Map;
 
 /**
  * A store with durable objects, as {@code dev.reknit:type=Store,name="..."}. Objects are named as in the log lines: {@code OrderBook
  * "main"}.
  */
+@Description("A store with durable objects")
 public interface StoreMXBean {
-    /** Where the store is. */
+    @Description("Where the store is")
     String getWhere();
 
-    /** Whether it has ended by a failure, so that nothing more is saved until it is opened anew. */
+    @Description("Whether it has ended by a failure, so that nothing more is saved until it is opened anew")
     boolean isEnded();
 
-    /** The objects that are alive. */
+    @Description("The objects that are alive")
     String[] getObjects();
 
-    /** How many calls have changed an object since its last checkpoint, all objects together. */
+    @Description("How many calls have changed an object since its last checkpoint, all objects together")
     long getUnsaved();
 
-    /** How many checkpoints were written since the objects that are alive were constructed. */
+    @Description("How many checkpoints were written since the objects that are alive were constructed")
     long getCheckpoints();
 
-    /** How many could not be written. */
+    @Description("How many checkpoints could not be written")
     long getFailedCheckpoints();
 
-    /** The longest time that calls had to wait for a checkpoint, in nanoseconds. */
+    @Description("The longest time that calls had to wait for a checkpoint, in nanoseconds")
     long getLongestPauseNanos();
 
-    /** How many runs of the program are known that did not end in good order. */
+    @Description("How many runs of the program are known that did not end in good order")
     long getFailures();
 
-    /** The position of the last record of the log that is safe. */
+    @Description("The position of the last record of the log that is safe")
     long getSafePosition();
 
     /**
@@ -40,6 +42,7 @@ public interface StoreMXBean {
      *
      * @throws IllegalArgumentException if no object of that name is alive
      */
+    @Description("How things stand with an object")
     Map<String, String> status(String object);
 
     /**
@@ -47,9 +50,11 @@ public interface StoreMXBean {
      *
      * @throws IllegalArgumentException if no object of that name is alive
      */
+    @Description("Writes a checkpoint of an object, and waits for it")
     void checkpoint(String object);
 
-    /** Writes a checkpoint of each object that was changed since its last one, and waits for them; how many objects there are. */
+    @Description(
+            "Writes a checkpoint of each object that was changed since its last one, and waits for them; how many objects there are")
     int checkpointAll();
 
     /**
@@ -57,5 +62,7 @@ public interface StoreMXBean {
      *
      * @throws IllegalStateException if that is not configured
      */
+    @Description(
+            "Makes a backup of the store, to where reknit.store.<name>.backup.to says, and waits for it; its number")
     long backUp();
 }

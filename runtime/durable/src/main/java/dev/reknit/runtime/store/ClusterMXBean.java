@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.jmx.Description;
 import java.util.List;
 import java.util.Map;
 
@@ -7,14 +8,15 @@ import java.util.Map;
  * The members of a replicated store, through one of them: {@code dev.reknit:type=Cluster,name="STORE"}. Operations return when they are done. If that is not possible, they throw
  * an {@link IllegalStateException} that says why.
  */
+@Description("The members of a replicated store, through one of them")
 public interface ClusterMXBean {
-    /** The name of this member. */
+    @Description("The name of this member")
     String getMember();
 
-    /** Asks all members how they stand; sorted by name. Needs no majority. */
+    @Description("Asks all members how they stand; sorted by name. Needs no majority")
     List<MemberStatus> getMembers();
 
-    /** The meters {@code ft.cluster.*} of this member, by name and tags. */
+    @Description("The meters ft.cluster.* of this member, by name and tags")
     Map<String, Long> getMeters();
 
     /**
@@ -22,12 +24,13 @@ public interface ClusterMXBean {
      *
      * @param address {@code HOST:PORT}
      */
+    @Description("Admits a program that runs and waits for that")
     void add(String name, String address);
 
-    /** Takes a member out, whether it runs or not. Refused if the rest would have no majority that runs. */
+    @Description("Takes a member out, whether it runs or not. Refused if the rest would have no majority that runs")
     void remove(String name);
 
-    /** Has a member lead. */
+    @Description("Has a member lead")
     void lead(String name);
 
     /**
@@ -35,8 +38,9 @@ public interface ClusterMXBean {
      *
      * @param index of its entry in the log, as {@link MemberStatus#problem} names it
      */
+    @Description("Gives up a call that no member can make, so that its object goes on")
     void skip(long index);
 
-    /** Backs up all objects to {@code reknit.store.<name>.backup.to}; returns the number of the backup. */
+    @Description("Backs up all objects to reknit.store.<name>.backup.to; returns the number of the backup")
     long backUp();
 }

@@ -1,19 +1,22 @@
 package dev.reknit.runtime.bulkhead;
 
+import dev.reknit.runtime.jmx.Description;
+
 /** A bulkhead, to be looked at by JMX. */
+@Description("A bulkhead")
 public interface BulkheadMXBean {
-    /** How many attempts may run at a time now. */
+    @Description("How many attempts may run at a time now")
     int getLimit();
 
-    /** How many attempts run. */
+    @Description("How many attempts run")
     int getRunning();
 
-    /** How many calls wait. */
+    @Description("How many calls wait")
     int getWaiting();
 
-    /** How many attempts were let in. */
+    @Description("How many attempts were let in")
     long getAccepted();
 
-    /** How many attempts were rejected. */
+    @Description("How many attempts were rejected")
     long getRejected();
 }

@@ -1,40 +1,43 @@
 package dev.reknit.runtime.circuitbreaker;
 
+import dev.reknit.runtime.jmx.Description;
+
 /** A circuit breaker, to be looked at and operated by JMX. */
+@Description("A circuit breaker")
 public interface CircuitBreakerMXBean {
-    /** How many outcomes the window has by which it decides; 0 unless it is closed. */
+    @Description("How many outcomes the window has by which it decides; 0 unless it is closed")
     int getWindowCalls();
 
-    /** How many of them are failures. */
+    @Description("How many outcomes in the window are failures")
     int getWindowFailures();
 
-    /** {@code CLOSED}, {@code OPEN}, {@code HALF_OPEN}, {@code FORCED_OPEN}, {@code FORCED_CLOSED} or {@code DISABLED}. */
+    @Description("CLOSED, OPEN, HALF_OPEN, FORCED_OPEN, FORCED_CLOSED or DISABLED")
     String getState();
 
-    /** Calls that failed. */
+    @Description("Calls that failed")
     long getFailures();
 
-    /** Calls that took too long. */
+    @Description("Calls that took too long")
     long getSlowCalls();
 
-    /** Calls that were rejected. */
+    @Description("Calls that were rejected")
     long getRejected();
 
-    /** How often it has opened of its own accord. */
+    @Description("How often it has opened of its own accord")
     long getOpened();
 
-    /** How long it has been open in all, in milliseconds. */
+    @Description("How long it has been open in all, in milliseconds")
     long getOpenMillis();
 
-    /** Rejects all calls from now on. */
+    @Description("Rejects all calls from now on")
     void forceOpen();
 
-    /** Lets all calls pass from now on, and goes on watching them. */
+    @Description("Lets all calls pass from now on, and goes on watching them")
     void forceClosed();
 
-    /** Lets all calls pass from now on, and watches none. */
+    @Description("Lets all calls pass from now on, and watches none")
     void disable();
 
-    /** Ends what was forced: closed, with an empty window. */
+    @Description("Ends what was forced: closed, with an empty window")
     void reset();
 }

@@ -50,7 +50,7 @@ final class Beans {
 
     /** Registers what there is, and from then on what comes. */
     void begin() {
-        StandardMBean program = new StandardMBean(new ReknitView(environment), ReknitMXBean.class, true);
+        StandardMBean program = new DescribedBean(new ReknitView(environment), ReknitMXBean.class);
         register(new BeanName("Runtime", Map.of()), environment, program, Environment.class.getClassLoader());
         environment.onPlans(ignored -> later());
         environment.onStates(this::later);

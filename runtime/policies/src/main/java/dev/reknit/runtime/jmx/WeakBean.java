@@ -32,7 +32,7 @@ final class WeakBean<S> implements InvocationHandler {
 
     @SuppressWarnings("unchecked")
     private static <T> StandardMBean bean(Object asked, Class<?> beanInterface) {
-        return new StandardMBean((T) asked, (Class<T>) beanInterface, true);
+        return new DescribedBean((T) asked, (Class<T>) beanInterface);
     }
 
     @Override

@@ -1,13 +1,16 @@
 package dev.reknit.runtime.ratelimit;
 
+import dev.reknit.runtime.jmx.Description;
+
 /** A rate limit, to be looked at by JMX. */
+@Description("A rate limit")
 public interface RateLimitMXBean {
-    /** How many calls were let in. Exact while there are none. */
+    @Description("How many calls were let in. Exact while there are none")
     long getAccepted();
 
-    /** How many calls were rejected. */
+    @Description("How many calls were rejected")
     long getRejected();
 
-    /** What the limit is, and how much of it is used. */
+    @Description("What the limit is, and how much of it is used")
     String getDescription();
 }

@@ -9,9 +9,16 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Managed;
 import dev.reknit.runtime.PlanContext;
+import dev.reknit.runtime.atomic.AtomicMXBean;
+import dev.reknit.runtime.bulkhead.BulkheadMXBean;
+import dev.reknit.runtime.circuitbreaker.CircuitBreakerMXBean;
+import dev.reknit.runtime.durable.StoreMXBean;
+import dev.reknit.runtime.ratelimit.RateLimitMXBean;
+import dev.reknit.runtime.redundancy.PoolMXBean;
 import dev.reknit.runtime.scenario.Guarded;
 import dev.reknit.runtime.scenario.Play;
 import dev.reknit.runtime.scenario.Script;
+import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.testkit.VirtualTime;
 import java.lang.invoke.MethodHandles;
 import java.lang.ref.Reference;
@@ -22,6 +29,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.management.Attribute;
 import javax.management.JMX;
+import javax.management.MBeanAttributeInfo;
+import javax.management.MBeanInfo;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
@@ -30,6 +39,8 @@ import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beans on a server of their own, asked as any console would. */
 class BeansTest {
@@ -49,6 +60,37 @@ class BeansTest {
     @AfterEach
     void nothingIsLeft() {
         assertThat(time.failures()).isEmpty();
+    }
+
+    @Test
+    void console_seesWhatEachAttributeAndOperationIs() throws Exception {
+        MBeanInfo info = server.getMBeanInfo(new ObjectName("dev.reknit:type=Runtime"));
+        assertThat(info.getDescription()).isEqualTo("The program as a whole");
+        assertThat(info.getAttributes())
+                .extracting(MBeanAttributeInfo::getDescription)
+                .contains("How many meters can be read")
+                .allMatch(each -> each.contains(" "));
+        assertThat(info.getOperations()).allMatch(each -> each.getDescription().contains(" "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                MethodMXBean.class,
+                CircuitBreakerMXBean.class,
+                BulkheadMXBean.class,
+                RateLimitMXBean.class,
+                PoolMXBean.class,
+                AtomicMXBean.class,
+                StoreMXBean.class,
+                ClusterMXBean.class
+            })
+    void otherBeans_sayItToo(Class<?> type) {
+        MBeanInfo info = WeakBean.of(this, type, any -> any).getMBeanInfo();
+        assertThat(info.getAttributes())
+                .isNotEmpty()
+                .allMatch(each -> each.getDescription().contains(" "));
+        assertThat(info.getOperations()).allMatch(each -> each.getDescription().contains(" "));
     }
 
     @Test
