@@ -37,8 +37,8 @@ public final class Startup {
         Home home = Gate.class.getClassLoader() == null ? Home.BOOTSTRAP : Home.SYSTEM;
         PlatformClasses platform = new PlatformClasses(rules.everywhere(), home == Home.BOOTSTRAP);
         AppLoaders known = new AppLoaders(rules, options);
-        WeavingTransformer transformer =
-                new WeavingTransformer(options, new Modules(jvm), outcome, new LoaderRewriter(home), known, platform);
+        WeavingTransformer transformer = new WeavingTransformer(
+                options, new Modules(jvm), outcome, new LoaderRewriter(home), known, platform, attached);
         LaterClasses.ask(known);
         Runtime.getRuntime().addShutdownHook(new Ending(outcome, report, options.report()));
         LoadedClasses loaded = new LoadedClasses(jvm, options, outcome, known);

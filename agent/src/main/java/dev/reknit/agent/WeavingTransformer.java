@@ -30,13 +30,18 @@ final class WeavingTransformer implements ClassFileTransformer {
     private final AppLoaders known;
     private final PlatformClasses platform;
 
+    /** Whether the agent came when the program was running. */
+    private final boolean attached;
+
     WeavingTransformer(
             Options options,
             Modules modules,
             Outcome outcome,
             LoaderRewriter loaders,
             AppLoaders known,
-            PlatformClasses platform) {
+            PlatformClasses platform,
+            boolean attached) {
+        this.attached = attached;
         this.platform = platform;
         this.options = options;
         this.modules = modules;
@@ -147,14 +152,18 @@ final class WeavingTransformer implements ClassFileTransformer {
                         || name.startsWith("dev/reknit/agent/"));
     }
 
+    private Weaving weaveLoaded(AppLoader from, byte[] classFile) {
+        return attached
+                ? from.weaver().weaveLoaded(classFile, from.index())
+                : from.weaver().weaveLoadedEarly(classFile, from.index());
+    }
+
     private byte @Nullable [] weave(
             @Nullable Module module, ClassLoader loader, String name, boolean loaded, byte[] classFile) {
         outcome.begin();
         AppLoader from = known.of(loader);
         boolean inline = loaded && !from.isWovenAtLoad(name);
-        Weaving weaving = inline
-                ? from.weaver().weaveLoaded(classFile, from.index())
-                : from.weaver().weave(classFile, from.index());
+        Weaving weaving = inline ? weaveLoaded(from, classFile) : from.weaver().weave(classFile, from.index());
         outcome.seen(loader, weaving);
         if (weaving.alreadyWoven()) {
             modules.connect(module);

@@ -36,16 +36,16 @@ class DurableIT {
     }
 
     @Test
-    void classThatAnotherAgentHasLoaded_isNotDurable_andThatIsTold() throws Exception {
+    void classThatAnotherAgentHasLoaded_throwsWhereItWouldChange() throws Exception {
         Path early = Jars.pack(folder.resolve("early.jar"), EarlyAgent.class);
         Program.Result result = shelf().option("-javaagent:" + early + "=" + Shelf.class.getName())
                 .agent()
                 .argument("put")
-                .run()
-                .ok();
+                .run();
 
-        assertThat(result.out()).isEqualTo("[plain0, later1noted]\n");
+        assertThat(result.exit()).isNotZero();
         assertThat(result.errors())
+                .contains("com.acme.Shelf.put(Item) was not called, since what it changes would not be saved")
                 .contains("not possible in a loaded class: its objects would need members that it does not have; start"
                         + " the program with -javaagent, or weave it at build time");
         assertThat(folder.resolve("store")).doesNotExist();

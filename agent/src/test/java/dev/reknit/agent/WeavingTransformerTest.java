@@ -109,7 +109,8 @@ class WeavingTransformerTest {
                 outcome,
                 new LoaderRewriter(Home.SYSTEM),
                 known,
-                new PlatformClasses(rules.everywhere(), true));
+                new PlatformClasses(rules.everywhere(), true),
+                false);
         String name = type.getName().replace('.', '/');
         try (InputStream in = type.getResourceAsStream('/' + name + ".class")) {
             byte[] classFile = in.readAllBytes();

@@ -205,13 +205,22 @@ public final class Weaver {
      * @throws ClassFileException if the class file cannot be read, or is too large once woven; nothing has changed then
      */
     public Weaving weaveLoaded(byte[] classFile, ClassIndex index) {
+        return weaveLoaded(classFile, index, true);
+    }
+
+    /** The same before the program has begun, so that nothing breaks halfway if methods throw whose changes would not be saved. */
+    public Weaving weaveLoadedEarly(byte[] classFile, ClassIndex index) {
+        return weaveLoaded(classFile, index, false);
+    }
+
+    private Weaving weaveLoaded(byte[] classFile, ClassIndex index, boolean inUse) {
         ClassModel type = ClassModelReader.whole(classFile);
         if (type.isWoven()) {
             return new Weaving(
                     null, true, Reports.of(plan(type, classFile, index), configured, ownership, null, index));
         }
         letPass(type.name());
-        ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index));
+        ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse);
         byte[] woven = plan.isEmpty() ? null : LoadedRewriter.rewrite(classFile, plan, index);
         return new Weaving(woven, false, Reports.of(plan, configured, ownership, null, index));
     }

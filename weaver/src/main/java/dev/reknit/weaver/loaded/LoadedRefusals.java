@@ -15,8 +15,12 @@ public final class LoadedRefusals {
 
     private LoadedRefusals() {}
 
-    /** The part of a plan that can be carried out; what cannot is an error among its problems. */
-    public static ClassPlan possible(ClassPlan whole) {
+    /**
+     * The part of a plan that can be carried out; what cannot is an error among its problems.
+     *
+     * @param inUse whether the program has been at work with the class; if not, methods throw whose changes would not be saved
+     */
+    public static ClassPlan possible(ClassPlan whole, boolean inUse) {
         ClassPlan plan = whole.durable() == null
                 ? whole
                 : Durability.refused(
@@ -37,7 +41,8 @@ public final class LoadedRefusals {
             String reason = "objects that exist have this field filled already";
             problems.add(refusal(plan, each.field().name(), "Redundant", reason));
         }
-        return new ClassPlan(plan.type(), methods, List.of(), problems, plan.rules());
+        List<ClassPlan.RefusedMethod> refused = inUse ? List.of() : plan.refused();
+        return new ClassPlan(plan.type(), methods, List.of(), problems, plan.rules(), null, refused, null);
     }
 
     private static Optional<String> reason(ClassPlan plan, MethodPlan method) {

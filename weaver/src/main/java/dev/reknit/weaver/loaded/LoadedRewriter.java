@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.rewrite.Limits;
+import dev.reknit.weaver.rewrite.RefusedCode;
 import dev.reknit.weaver.rewrite.RuleAnnotations;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.select.MethodPlan;
@@ -82,6 +83,10 @@ public final class LoadedRewriter {
     /** All in one: a visitor of the class for each method would be a chain as long as there are methods. */
     private static AsmVisitorWrapper tiers(ClassPlan plan) {
         return new ForDeclaredMethods().invokable(any(), (type, method, next, context, pool, writing, reading) -> {
+            String refusal = plan.refusal(method.getInternalName(), method.getDescriptor());
+            if (refusal != null) {
+                return new RefusedCode(new Limits(next), refusal);
+            }
             MethodPlan planned = plan.method(method.getInternalName(), method.getDescriptor())
                     .orElse(null);
             if (planned == null) {

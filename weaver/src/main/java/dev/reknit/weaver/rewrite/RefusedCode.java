@@ -5,13 +5,14 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /** Has a method throw before its code runs, which stays behind that for the verifier's sake. */
-final class RefusedCode extends MethodVisitor {
+public final class RefusedCode extends MethodVisitor {
     /** More than enough, and less than a constant can hold. */
     private static final int MOST = 10_000;
 
     private final String why;
 
-    RefusedCode(MethodVisitor next, String why) {
+    /** Takes what the method is to say. */
+    public RefusedCode(MethodVisitor next, String why) {
         super(OpenedClassReader.ASM_API, next);
         this.why = why;
     }
