@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,20 +30,37 @@ class JarIT {
     Path folder;
 
     private static Shelf.Said reknit(Object... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(List.of(JAVA, "-Dstdout.encoding=UTF-8", "-jar", System.getProperty("reknit.jar")));
+        List<String> command = new ArrayList<>(List.of(JAVA, "-jar", System.getProperty("reknit.jar")));
         for (Object each : arguments) {
             command.add(each.toString());
         }
         Path err = Path.of(System.getProperty("java.io.tmpdir"), "reknit-it-" + System.nanoTime());
-        Process process =
-                new ProcessBuilder(command).redirectError(err.toFile()).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(err.toFile());
+        builder.environment().put("LC_ALL", "C"); // as cron and many containers have it
+        Process process = builder.start();
         process.getOutputStream().close();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int code = process.waitFor();
         String told = Files.readString(err);
         Files.delete(err);
         return new Shelf.Said(code, Shelf.timeless(out), Shelf.timeless(told));
+    }
+
+    @Test
+    void lettersBeyondAscii_areUtf8InEveryLocale() throws Exception {
+        Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+        try (Environment.Binding ignored = environment.bind()) {
+            Stores.of(environment).bind("default", FolderStore.open(folder, Shelf.SETTINGS));
+            OrderBook book = new OrderBook("\u00d6sterreich");
+            book.place(1, "\u8336", 2);
+            Checkpoints.checkpoint(book);
+        } finally {
+            Stores.of(environment).close();
+        }
+
+        assertThat(reknit("export", folder).out()).contains("\u00d6sterreich", "\u8336");
+        assertThat(reknit("list", folder, "--json").out()).contains("\u00d6sterreich");
+        assertThat(reknit("show", folder)).isEqualTo(Shelf.run("show", folder));
     }
 
     @Test

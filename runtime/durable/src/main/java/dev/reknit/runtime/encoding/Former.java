@@ -21,8 +21,7 @@ final class Former extends Serializer {
     static {
         text(BigInteger.class, "text", BigInteger::new);
         text(BigDecimal.class, "text", BigDecimal::new);
-        // Beyond the year 9999 it was written without the sign that it is read with.
-        text(YearMonth.class, "text", text -> YearMonth.parse(text.matches("\\d{5,}-.*") ? '+' + text : text));
+        text(YearMonth.class, "text", Former::yearMonth);
         text(ZonedDateTime.class, "text", ZonedDateTime::parse);
         text(Locale.class, "tag", Locale::forLanguageTag);
         for (Serializer each : ImmutableCollectionSerializers.FORMER) {
@@ -35,6 +34,11 @@ final class Former extends Serializer {
     private Former(Serializer today, Shape shape, Function<StateReader, ?> make) {
         super(today.type(), List.of(shape), today.descriptor());
         this.make = make;
+    }
+
+    /** Beyond the year 9999 it was written without the sign that it is read with. */
+    static YearMonth yearMonth(String text) {
+        return YearMonth.parse(text.matches("\\d{5,}-.*") ? '+' + text : text);
     }
 
     private static void text(Class<?> type, String field, Function<String, ?> parse) {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
+import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Checkpoints of objects whose class had other fields. */
@@ -33,6 +36,41 @@ class FieldEvolutionTest {
         @Override
         public String toString() {
             return limit + " " + count + " " + names + " " + ratio + " " + name;
+        }
+    }
+
+    @Checkpointed(name = "names")
+    @FormerNames("dev.reknit.runtime.durable.FieldEvolutionTest$ByLong")
+    static final class ByInteger {
+        private final Map<Integer, String> names = new HashMap<>();
+        private Map<Integer, String> others = new HashMap<>();
+
+        @Journaled
+        void name(int number, String name) {
+            names.put(number, name);
+            others = new HashMap<>(names);
+        }
+    }
+
+    @Checkpointed(name = "names")
+    @FormerNames("dev.reknit.runtime.durable.FieldEvolutionTest$ByInteger")
+    static final class ByLong {
+        private final Map<Long, String> names = new HashMap<>();
+        private Map<Long, String> others = new HashMap<>();
+    }
+
+    @Test
+    void keysOfAMap_areWidenedWithItsTypeArgument() {
+        try (World before = new World(disk)) {
+            ByInteger old = new ByInteger();
+            old.name(7, "ann");
+            assertThat(old.others).containsOnlyKeys(7);
+            Checkpoints.checkpoint(old);
+        }
+        try (World later = new World(disk)) {
+            ByLong wide = new ByLong();
+            assertThat(wide.names).containsExactly(Map.entry(7L, "ann"));
+            assertThat(wide.others.get(7L)).isEqualTo("ann");
         }
     }
 
