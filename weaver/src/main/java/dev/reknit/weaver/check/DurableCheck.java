@@ -47,6 +47,8 @@ final class DurableCheck {
         new GivenObjects(at, problems).check();
         BoundFields.check(at, problems);
         Constants.check(at, problems);
+        TransientFields.check(at, problems);
+        Reflection.check(at, problems);
     }
 
     /** An object has its saved state at the end of the first constructor; what others do after that is done to it. */

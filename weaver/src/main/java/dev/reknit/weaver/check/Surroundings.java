@@ -152,7 +152,7 @@ final class Surroundings {
                 || subject.types().is(owner.name(), subject.type().name());
     }
 
-    private static String outermost(String name) {
+    static String outermost(String name) {
         int nested = name.indexOf('$', name.lastIndexOf('/') + 2);
         return nested < 0 ? name : name.substring(0, nested);
     }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check.cases;
 
+import dev.reknit.AfterRecovery;
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.FormerNames;
@@ -116,6 +117,48 @@ final class DurableCases {
         Node next() {
             return next;
         }
+    }
+
+    @Checkpointed
+    @Expect(
+            "warning: @Checkpointed: leads to Field.set(…) in Patches. What reflection writes into a state of more than 10,000 objects is in no"
+                    + " checkpoint; call setters, or make those fields public")
+    static class Patched {
+        private String name = "";
+
+        void patch(String field, String value) throws ReflectiveOperationException {
+            Patches.apply(this, field, value);
+        }
+    }
+
+    static class Locked {
+        private final transient ReentrantLock lock = new ReentrantLock();
+    }
+
+    static class LockedAccount extends Locked {
+        private transient int tries = 3;
+        private transient int hash;
+        private @Ephemeral int reads = 1;
+    }
+
+    static class LockedAgain extends Locked {
+        @AfterRecovery
+        void wake() {}
+    }
+
+    static class LockedTill extends Locked {}
+
+    @Checkpointed
+    @Expect(
+            "warning: @Checkpointed: may refer to a dev.reknit.weaver.check.cases.DurableCases$LockedAccount, which comes back without its"
+                    + " constructor, and so without lock, tries; set transient fields in a method with @AfterRecovery, or make them @Ephemeral if"
+                    + " null or 0 will do")
+    static class WithTransientFields {
+        private final transient ReentrantLock own = new ReentrantLock();
+        private final List<LockedAccount> accounts = new ArrayList<>();
+        private final List<LockedAgain> others = new ArrayList<>();
+        private final LockedAccount first = new LockedAccount();
+        private final LockedTill till = new LockedTill();
     }
 
     @Checkpointed

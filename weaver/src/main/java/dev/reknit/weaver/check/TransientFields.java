@@ -1,0 +1,87 @@
+package dev.reknit.weaver.check;
+
+import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/** Warns of transient fields in a durable state that a constructor sets: objects come back from a checkpoint without running one. */
+final class TransientFields {
+    private static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";
+
+    private TransientFields() {}
+
+    static void check(Subject durable, Problems problems) {
+        Predicate<String> isLibrary = CallGraph.ofLibraries(durable.type());
+        List<ClassModel> types = new TreeSet<>(
+                        StateTypes.of(durable.type(), durable.index()).declared())
+                .stream()
+                        .filter(isLibrary.negate())
+                        .flatMap(each -> durable.index().find(each).stream())
+                        .toList();
+        for (ClassModel each : types) {
+            Subject part = new Subject(each, null, null, durable.annotation(), durable.index());
+            Set<String> unset = unset(part);
+            if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isMadeAnew(each, durable.type(), types)) {
+                problems.warning(
+                        durable,
+                        "may refer to a " + each.binaryName()
+                                + ", which comes back without its constructor, and so without "
+                                + String.join(", ", unset)
+                                + "; set transient fields in a method with @AfterRecovery, or make them @Ephemeral if null or 0 will do");
+            }
+        }
+    }
+
+    /** Those that constructors write, unless the class has a method that may write them again. */
+    private static Set<String> unset(Subject part) {
+        CodeUses code = new CodeUses(part.index());
+        Set<String> unset = new TreeSet<>();
+        for (ClassModel type : part.hierarchy().classes()) {
+            if (RawClassFile.isPlatform(type.name())) {
+                break;
+            }
+            for (MethodModel method : type.methods()) {
+                if (method.annotation(AFTER_RECOVERY).isPresent()) {
+                    return Set.of();
+                }
+                if (method.name().equals("<init>") && type.fields().stream().anyMatch(TransientFields::isTransient)) {
+                    code.of(new Use(false, type.name(), method.name(), method.descriptor())).stream()
+                            .filter(each -> each.isField() && each.owner().equals(type.name()))
+                            .flatMap(each -> type.field(each.name()).stream())
+                            .filter(TransientFields::isTransient)
+                            .forEach(each -> unset.add(each.name()));
+                }
+            }
+        }
+        return unset;
+    }
+
+    /** Not those that weaving has added. */
+    private static boolean isTransient(FieldModel field) {
+        return !field.isStatic()
+                && (field.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_TRANSIENT;
+    }
+
+    /** What only final fields of the durable object refer to is filled, and keeps what it has besides. */
+    private static boolean isMadeAnew(ClassModel part, ClassModel durable, List<ClassModel> types) {
+        String descriptor = "L" + part.name() + ";";
+        Predicate<FieldModel> isFilled =
+                each -> each.isFinal() && each.descriptor().equals(descriptor);
+        Stream<FieldModel> others = types.stream()
+                .flatMap(type -> type.fields().stream()
+                        .filter(each ->
+                                State.has(each) && !(type.name().equals(durable.name()) && isFilled.test(each))));
+        return durable.fields().stream().noneMatch(isFilled)
+                || others.anyMatch(each -> (each.descriptor() + each.signature()).contains(descriptor));
+    }
+}
