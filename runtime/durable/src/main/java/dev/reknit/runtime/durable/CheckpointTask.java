@@ -84,6 +84,9 @@ final class CheckpointTask {
         if (durable.state() != DurableObject.State.READY) {
             throw notReady();
         }
+        if (reason == CheckpointReason.SHUTDOWN) {
+            unsaved.reflected().lookIfIdle();
+        }
         if (!needed && durable.measures().changes() == 0 && !unsaved.mayHaveChanged()) {
             return;
         }
@@ -191,7 +194,7 @@ final class CheckpointTask {
         durable.triggers().taken();
         durable.takenBackParts().checkpointTaken();
         base = mayBuildOn(durable.base(), taken);
-        UnsavedState.Taken encoded = encode(taken);
+        EncodedCheckpoint encoded = encode(taken);
         durable.referred().save(false);
         long root = encoded.root();
         position = store.store().isArchived() && store.store().failure() == null
@@ -229,7 +232,7 @@ final class CheckpointTask {
         return chain == null || chain.size() > MOST_INCREMENTS ? null : last;
     }
 
-    private UnsavedState.Taken encode(ChangedParts taken) {
+    private EncodedCheckpoint encode(ChangedParts taken) {
         GraphEncoding encoding = new GraphEncoding(unsaved.table(), records, base == null);
         written = encoding.written();
         long root = encoding.root(self);
@@ -238,7 +241,7 @@ final class CheckpointTask {
         }
         encoding.finish();
         unsaved.taken(written, encoding.look(records.objects()), base == null);
-        return new UnsavedState.Taken(records, encoding, root, base == null ? 0 : base.position());
+        return new EncodedCheckpoint(records, encoding, root, base == null ? 0 : base.position());
     }
 
     private void write(SnapshotOutput output) {

@@ -58,7 +58,7 @@ final class LoggedCheckpoints implements RecordReader {
     }
 
     /** Appends one, and gives its position. One without a stamp is of a unit, whose record has the time. */
-    static long append(DurableObject durable, UnsavedState.Taken taken, @Nullable CheckpointStamp stamp) {
+    static long append(DurableObject durable, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
         Journal journal = durable.journal();
         CheckpointHeader header = new CheckpointHeader(
                 durable.identity(),

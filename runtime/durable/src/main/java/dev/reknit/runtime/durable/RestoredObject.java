@@ -19,8 +19,8 @@ final class RestoredObject implements ReplayListener {
     private final Object self;
     private final UnsavedState unsaved;
     private final List<Runnable> outboxes = new ArrayList<>();
-    private UnsavedState.@Nullable Taken present;
-    private UnsavedState.@Nullable Taken past;
+    private @Nullable EncodedCheckpoint present;
+    private @Nullable EncodedCheckpoint past;
     private long position;
 
     RestoredObject(DurableObject durable) {
@@ -31,7 +31,7 @@ final class RestoredObject implements ReplayListener {
 
     /** Writes all that it holds now to the log, by which the restore can be undone. */
     void savePresent() {
-        UnsavedState.Taken taken = takeAll();
+        EncodedCheckpoint taken = takeAll();
         try {
             position = unsaved.append(taken, false);
         } catch (Throwable failure) {
@@ -46,7 +46,7 @@ final class RestoredObject implements ReplayListener {
                 .forEach(each -> spare(durable.type().outbox(self, each).messages()));
     }
 
-    private UnsavedState.Taken takeAll() {
+    private EncodedCheckpoint takeAll() {
         unsaved.renewed();
         return unsaved.takeForLog();
     }
@@ -85,7 +85,7 @@ final class RestoredObject implements ReplayListener {
 
     /** Writes what it has become, which counts when the unit is in the log. */
     UnitRecord.Part prepare() {
-        UnsavedState.Taken taken = takeAll();
+        EncodedCheckpoint taken = takeAll();
         past = taken;
         position = unsaved.append(taken, true);
         return new UnitRecord.Part(durable.journal().number(), position);
@@ -102,7 +102,7 @@ final class RestoredObject implements ReplayListener {
             if (past != null) {
                 unsaved.putBack(past);
             }
-            UnsavedState.Taken taken = Objects.requireNonNull(present);
+            EncodedCheckpoint taken = Objects.requireNonNull(present);
             GraphDecoding decoding = new GraphDecoding(durable.types());
             taken.records().forEach(decoding::record);
             decoding.fill(self, taken.root());

@@ -36,7 +36,7 @@ final class StoreParticipant implements Participant {
         private final DurableObject durable;
 
         /** What is written of it; null before that is taken, and when it is known what became of it. */
-        private UnsavedState.@Nullable Taken taken;
+        private @Nullable EncodedCheckpoint taken;
 
         private long position;
 
@@ -145,7 +145,7 @@ final class StoreParticipant implements Participant {
 
     private void keep() {
         for (Change each : changes) {
-            UnsavedState.Taken taken = each.taken;
+            EncodedCheckpoint taken = each.taken;
             each.taken = null;
             if (taken != null) {
                 keep(each, taken);
@@ -154,7 +154,7 @@ final class StoreParticipant implements Participant {
     }
 
     /** The unit is decided, so nothing that fails here may take it back. */
-    private static void keep(Change change, UnsavedState.Taken taken) {
+    private static void keep(Change change, EncodedCheckpoint taken) {
         try {
             change.durable.unsaved().keep(taken, change.position);
         } catch (VirtualMachineError exhausted) {

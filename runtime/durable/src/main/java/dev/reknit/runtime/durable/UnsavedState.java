@@ -50,6 +50,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     private final OutsideWrites told = new OutsideWrites();
     private final UnmarkedParts unmarked = new UnmarkedParts(this, table);
+    private final ReflectedWrites reflected = new ReflectedWrites(this, table, this::foundUnlessKnown);
 
     /** Whether there was no memory to note what was written, or something that a checkpoint has was taken back. Set by any thread. */
     private volatile boolean unknown;
@@ -131,6 +132,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         since = position;
         changed = ChangedParts.nothing();
         logged = inLog ? ChangedParts.everything() : logged;
+        reflected.begin();
     }
 
     /** The state is what the constructor has made, unless it has {@linkplain #begin begun} with a checkpoint. */
@@ -151,6 +153,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         }
         if (since == NONE) {
             table.beginAnew();
+            reflected.begin();
         } else {
             table.forget(encoding.written(), last);
         }
@@ -192,6 +195,10 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     UnmarkedParts unmarked() {
         return unmarked;
+    }
+
+    ReflectedWrites reflected() {
+        return reflected;
     }
 
     private void tell() {
@@ -333,6 +340,12 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     private void foundOutside(Object object) {
         found(object);
         durable.changedOutside();
+    }
+
+    private void foundUnlessKnown(Object object) {
+        if (!dirty || !isKnown(object)) {
+            found(object);
+        }
     }
 
     /** Whether it is known that an object was changed since the last checkpoint in a file was taken. */
@@ -505,7 +518,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     }
 
     private void log(@Nullable UndoLog log) {
-        Taken taken = takeForLog();
+        EncodedCheckpoint taken = takeForLog();
         long position;
         try {
             if (log != null) {
@@ -524,19 +537,11 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     }
 
     /**
-     * A checkpoint for the log, in memory.
-     *
-     * @param root the number of the object in it
-     * @param base the position from which on it has all changes; 0 if it has everything
-     */
-    record Taken(EncodedRecords records, GraphEncoding encoding, long root, long base) {}
-
-    /**
-     * Takes what no checkpoint has. What becomes of that has to be told by {@link #keep} or {@link #putBack(Taken)}, before the lock is given up.
+     * Takes what no checkpoint has. What becomes of that has to be told by {@link #keep} or {@link #putBack(EncodedCheckpoint)}, before the lock is given up.
      *
      * @throws StateCaptureException if something cannot be saved; nothing was taken then
      */
-    Taken takeForLog() {
+    EncodedCheckpoint takeForLog() {
         gather();
         durable.takenBackParts().checkpointTaken();
         numberedBefore = table.last();
@@ -553,7 +558,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
                 changed.writeTo(encoding);
             }
             encoding.finish();
-            return new Taken(records, encoding, root, whole ? 0 : since);
+            return new EncodedCheckpoint(records, encoding, root, whole ? 0 : since);
         } catch (Throwable failure) {
             putBack(whole, encoding);
             throw failure;
@@ -564,8 +569,8 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     }
 
     /** A checkpoint that was taken is not in the log, or counts for nothing there. */
-    void putBack(Taken taken) {
-        putBack(taken.base == 0, taken.encoding);
+    void putBack(EncodedCheckpoint taken) {
+        putBack(taken.base() == 0, taken.encoding());
     }
 
     private void putBack(boolean whole, GraphEncoding encoding) {
@@ -575,28 +580,28 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     }
 
     /** A checkpoint that was taken is in the log, and ends at a position. */
-    void keep(Taken taken, long position) {
+    void keep(EncodedCheckpoint taken, long position) {
         numberedBefore = Long.MAX_VALUE;
         since = position;
         unmarked.forgetMet();
         logged.add(changed);
-        logged.add(taken.encoding.written());
+        logged.add(taken.encoding().written());
         changed = ChangedParts.nothing();
         underWay = ChangedParts.nothing();
         outside = false;
         outsideUnderWay = false;
         loggedSince = true;
         unsettled = !durable.isSettled();
-        looks.add(taken.encoding.look(taken.records.objects()));
+        looks.add(taken.encoding().look(taken.records().objects()));
     }
 
     /** Appends the records of a checkpoint; gives its position. {@code ofUnit}: whether it counts only if an atomic unit is kept. */
-    long append(Taken taken, boolean ofUnit) {
+    long append(EncodedCheckpoint taken, boolean ofUnit) {
         return LoggedCheckpoints.append(durable, taken, ofUnit ? null : CheckpointStamp.now(false));
     }
 
     /** Appends what is about to be written to a file, which is to have the position that this gives. */
-    long appendCopy(Taken taken) {
+    long appendCopy(EncodedCheckpoint taken) {
         return LoggedCheckpoints.append(durable, taken, CheckpointStamp.now(true));
     }
 
@@ -721,6 +726,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             lookAtFile(before, Long.MAX_VALUE, this::found);
             look = null;
         }
+        reflected.look();
         if (!dirty || changed.isKnown() || table.comparesLittle()) {
             // What is known to have changed is written if anything is, so only then need it not be compared.
             Consumer<Object> late = unmarked.foundByCheckpoint();

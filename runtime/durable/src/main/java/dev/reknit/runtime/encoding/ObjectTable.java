@@ -284,7 +284,7 @@ public final class ObjectTable extends Numbers {
     }
 
     /** Whether every write to an object is told or logged. */
-    private boolean isTold(Object object) {
+    boolean isTold(Object object) {
         if (object.getClass() == told) {
             return true;
         }

@@ -74,6 +74,16 @@ final class TrialEncoding {
         }
     }
 
+    /** The same, which gives those that it refers to meanwhile. */
+    boolean writeByIdentity(Object object, Consumer<Object> referred) {
+        held = referred;
+        try {
+            return writeByIdentity(object);
+        } finally {
+            held = null;
+        }
+    }
+
     /** Gives the objects that an object refers to, and that do not stand in its place. */
     void forEachHeld(Object holder, Consumer<Object> to) {
         List<Object> all = new ArrayList<>();
