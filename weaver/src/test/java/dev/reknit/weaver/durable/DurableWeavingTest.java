@@ -257,7 +257,7 @@ class DurableWeavingTest {
                         "chance()");
         assertThat(loader.report("OrderBook").problems())
                 .extracting(each -> each.member())
-                .containsExactly("plain()");
+                .containsExactly("", "plain()"); // That of the class is about a transient field.
     }
 
     @Test

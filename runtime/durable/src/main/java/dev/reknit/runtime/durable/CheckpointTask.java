@@ -85,7 +85,7 @@ final class CheckpointTask {
             throw notReady();
         }
         if (reason == CheckpointReason.SHUTDOWN) {
-            unsaved.reflected().lookIfIdle();
+            unsaved.reflected().lookBetweenCalls();
         }
         if (!needed && durable.measures().changes() == 0 && !unsaved.mayHaveChanged()) {
             return;

@@ -559,7 +559,7 @@ final class DurableObject implements JournalOwner {
         deliveries.forEach(Delivery::await);
         fence(why);
         try {
-            unsaved.reflected().lookIfIdle();
+            unsaved.reflected().lookBetweenCalls();
             if (state == State.READY
                     && (hold.isHolding() || unsaved.mayHaveChanged() || isFarBehind() || isRequested())) {
                 Checkpoints.join(request(CheckpointReason.RELEASED, false));

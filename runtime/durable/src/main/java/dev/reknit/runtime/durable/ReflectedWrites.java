@@ -27,10 +27,10 @@ final class ReflectedWrites {
         look(found);
     }
 
-    /** The same for any thread, before it is decided that there is nothing to save; not while a call goes on. */
-    void lookIfIdle() {
+    /** The same for any thread, before it is decided that there is nothing to save; does not wait for a long call. */
+    void lookBetweenCalls() {
         DurableObject durable = state.durable();
-        if (!state.mayHaveChanged() && !durable.lock().isLocked()) {
+        if (durable.state() == DurableObject.State.READY && !durable.lock().isHeldByCurrentThread()) {
             boolean unused = durable.betweenCalls(() -> {
                 look();
                 return true;
