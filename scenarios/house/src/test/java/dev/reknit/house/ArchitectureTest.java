@@ -267,6 +267,7 @@ class ArchitectureTest {
                         "backup",
                         "encoding",
                         "event",
+                        "jmx",
                         "journal",
                         "lock",
                         "metrics",

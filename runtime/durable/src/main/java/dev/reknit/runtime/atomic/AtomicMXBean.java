@@ -1,6 +1,6 @@
 package dev.reknit.runtime.atomic;
 
-import dev.reknit.runtime.jmx.Description;
+import dev.reknit.runtime.Description;
 
 /** An atomic method. Calls that are part of another one are not counted. */
 @Description("An atomic method")

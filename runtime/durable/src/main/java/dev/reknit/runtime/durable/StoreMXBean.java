@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.runtime.jmx.Description;
+import dev.reknit.runtime.Description;
 import java.util.Map;
 
 /**

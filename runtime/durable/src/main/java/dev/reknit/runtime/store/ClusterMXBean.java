@@ -1,6 +1,6 @@
 package dev.reknit.runtime.store;
 
-import dev.reknit.runtime.jmx.Description;
+import dev.reknit.runtime.Description;
 import java.util.List;
 import java.util.Map;
 

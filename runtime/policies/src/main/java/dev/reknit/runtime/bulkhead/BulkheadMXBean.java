@@ -1,6 +1,6 @@
 package dev.reknit.runtime.bulkhead;
 
-import dev.reknit.runtime.jmx.Description;
+import dev.reknit.runtime.Description;
 
 /** A bulkhead, to be looked at by JMX. */
 @Description("A bulkhead")

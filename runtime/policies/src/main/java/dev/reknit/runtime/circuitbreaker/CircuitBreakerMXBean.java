@@ -1,6 +1,6 @@
 package dev.reknit.runtime.circuitbreaker;
 
-import dev.reknit.runtime.jmx.Description;
+import dev.reknit.runtime.Description;
 
 /** A circuit breaker, to be looked at and operated by JMX. */
 @Description("A circuit breaker")

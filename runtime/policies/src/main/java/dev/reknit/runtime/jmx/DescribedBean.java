@@ -1,5 +1,6 @@
 package dev.reknit.runtime.jmx;
 
+import dev.reknit.runtime.Description;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.jmx;
 
+import dev.reknit.runtime.Description;
 import java.util.Map;
 
 /** The program as a whole. */

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.ratelimit;
 
-import dev.reknit.runtime.jmx.Description;
+import dev.reknit.runtime.Description;
 
 /** A rate limit, to be looked at by JMX. */
 @Description("A rate limit")

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
-import dev.reknit.runtime.jmx.Description;
+import dev.reknit.runtime.Description;
 import java.util.List;
 
 /** A redundant field of a class, with the instances behind it in each of the class's objects. */

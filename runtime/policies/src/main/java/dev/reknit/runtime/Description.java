@@ -1,4 +1,4 @@
-package dev.reknit.runtime.jmx;
+package dev.reknit.runtime;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
