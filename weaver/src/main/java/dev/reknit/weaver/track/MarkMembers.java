@@ -15,7 +15,6 @@ final class MarkMembers {
     private static final int SEEN_BY_HEIRS =
             Opcodes.ACC_PROTECTED | Opcodes.ACC_VOLATILE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_KEEPER = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
-    private static final int WATCHED_BIT = 63;
     private static final int ASKED_BIT = 62;
 
     private final ClassVisitor into;
@@ -97,12 +96,19 @@ final class MarkMembers {
     }
 
     /**
-     * Jumps unless a bit of the mark is set. It is made the sign of an int: for a comparison of longs, HotSpot's compiler gives a register to the branch
-     * that is never taken, and the loop around keeps its counter in memory.
+     * Jumps unless the mark says that the object is watched. It is asked by way of an int: for a comparison of longs, HotSpot's compiler gives a register to
+     * the branch that is never taken, and the loop around keeps its counter in memory. Counting zeros takes one instruction, a shift and a cast two.
      */
-    private void skipUnlessSet(MethodVisitor code, int bit, Label to) {
+    private void skipUnlessWatched(MethodVisitor code, Label to) {
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
-        code.visitIntInsn(Opcodes.BIPUSH, bit - (Integer.SIZE - 1));
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, "java/lang/Long", "numberOfLeadingZeros", "(J)I", false);
+        code.visitJumpInsn(Opcodes.IFNE, to);
+    }
+
+    /** The same for the bit below, which is made the sign of an int. */
+    private void skipUnlessAsked(MethodVisitor code, Label to) {
+        code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
+        code.visitIntInsn(Opcodes.BIPUSH, ASKED_BIT - (Integer.SIZE - 1));
         code.visitInsn(Opcodes.LSHR);
         code.visitInsn(Opcodes.L2I);
         code.visitJumpInsn(Opcodes.IFGE, to);
@@ -112,7 +118,7 @@ final class MarkMembers {
     private void met(int access) {
         MethodVisitor code = method(access, Names.MET, "(L" + owner + ";Ljava/lang/Object;)V");
         Label done = new Label();
-        skipUnlessSet(code, ASKED_BIT, done);
+        skipUnlessAsked(code, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitMethodInsn(
@@ -132,7 +138,7 @@ final class MarkMembers {
     private void wrote(int access) {
         MethodVisitor code = method(access, Names.WROTE, "(L" + owner + ";Z)V");
         Label done = new Label();
-        skipUnlessSet(code, WATCHED_BIT, done);
+        skipUnlessWatched(code, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ILOAD, 1);
         code.visitMethodInsn(

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * found by the number of the thread in a table, which takes half the time that a {@link ThreadLocal} does. A place belongs to the first thread that
  * comes for it, until that has ended. Threads that come later have to share it, and then all that lead there ask their thread locals.
  *
- * <p>Outside of scopes even that is too much for a setter. So each place has a flag, and while that is down, one byte says that there is no log. The
- * thread raises it before it opens a scope. Another one may come to share the place at any time, so raising and lowering are atomic. To spare calls
+ * <p>Outside of scopes even that is too much for a setter. So each thread has a flag, and while that is down, one byte says that there is no log. The
+ * thread raises it before it opens a scope. Another one may come to share the flag at any time, so raising and lowering are atomic. To spare calls
  * that, the flag is not lowered when a scope ends, but when the thread has asked in vain a few times in a row.
  */
 final class ScopeSlot {
@@ -20,10 +20,14 @@ final class ScopeSlot {
     private static final ScopeSlot[] ALL = new ScopeSlot[COUNT];
     private static final VarHandle PLACE = MethodHandles.arrayElementVarHandle(ScopeSlot[].class);
 
-    /** Each flag has a line of the cache. */
-    private static final int LINE_SHIFT = 6;
+    /**
+     * From the flag of one thread to that of the next: more than a line of the cache. It is odd, so threads with one flag have one place. To multiply by it takes
+     * two instructions less than to shift, as HotSpot's compiler has it.
+     */
+    private static final long STRIDE = 75;
 
-    private static final byte[] FLAGS = new byte[COUNT << LINE_SHIFT];
+    private static final int FLAG_COUNT = 1 << Character.SIZE;
+    private static final byte[] FLAGS = new byte[FLAG_COUNT];
     private static final VarHandle FLAG = MethodHandles.arrayElementVarHandle(byte[].class);
     private static final byte DOWN = 0;
     private static final byte UP = 1;
@@ -129,7 +133,7 @@ final class ScopeSlot {
     }
 
     private static int flag(Thread thread) {
-        return (int) thread.getId() << LINE_SHIFT & ((COUNT << LINE_SHIFT) - 1);
+        return (int) (thread.getId() * STRIDE & (FLAG_COUNT - 1));
     }
 
     private static int place(Thread thread) {
