@@ -99,13 +99,15 @@ final class Holdings {
 
     /** The same for those of several objects that have any, in one pass over the log. */
     Map<Identity, Long> calls(Store store, List<StoredObject> objects, ToLongFunction<StoredObject> after) {
-        Map<Long, StoredObject> behind = new HashMap<>();
+        record Since(Identity identity, long position) {}
+        Map<Long, Since> behind = new HashMap<>();
         long from = Long.MAX_VALUE;
         for (StoredObject each : objects) {
             LoggedObject logged = each.logged();
-            if (logged != null && logged.last() > after.applyAsLong(each)) {
-                behind.put(logged.number(), each);
-                from = Math.min(from, after.applyAsLong(each) + 1);
+            long position = after.applyAsLong(each);
+            if (logged != null && logged.last() > position) {
+                behind.put(logged.number(), new Since(each.identity(), position));
+                from = Math.min(from, position + 1);
             }
         }
         Map<Identity, Long> calls = new LinkedHashMap<>();
@@ -114,7 +116,7 @@ final class Holdings {
                     Math.max(store.first(), from),
                     (position, type, data) -> called(position, type, data)
                             .mapToObj(behind::get)
-                            .filter(each -> each != null && position > after.applyAsLong(each))
+                            .filter(each -> each != null && position > each.position())
                             .forEach(each -> calls.merge(each.identity(), 1L, Long::sum)));
         }
         return calls;
