@@ -13,7 +13,6 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -114,10 +113,11 @@ class RefusedChangesTest {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
         Weaving weaving = weaver.weave(bytes(Hasty.class), INDEX);
         assertThat(weaving.report().problems()).isNotEmpty();
-        byte[] woven = weaving.classFile();
-        assertThat(woven).isNotNull();
-        assertThat(new String(woven, StandardCharsets.ISO_8859_1))
-                .contains(Hasty.class.getName() + ".book() was not called, since what it changes would not be saved");
+        Object hasty = made(weaving, Hasty.class);
+        assertThatThrownBy(() -> call(hasty, "book"))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageStartingWith(
+                        Hasty.class.getName() + ".book() was not called, since what it changes would not be saved");
     }
 
     /** As a program begins: loaded before those that are nested in it. */

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -82,8 +81,9 @@ class LinkedCreationsTest {
         return all;
     }
 
-    @Test
-    void factoriesOfJava19_areThoseOfTrackedCollections() {
+    @ParameterizedTest
+    @ValueSource(strings = {"HashMap", "LinkedHashMap", "HashSet", "LinkedHashSet"})
+    void factoriesOfJava19_areThoseOfTrackedCollections(String kind) {
         List<String> called = new ArrayList<>();
         Creations creations = new Creations(
                 new MethodVisitor(Opcodes.ASM9) {
@@ -100,13 +100,13 @@ class LinkedCreationsTest {
                 Opcodes.V21,
                 0,
                 false);
-        String type = "(I)Ljava/util/HashMap;";
-        Handle reference = new Handle(Opcodes.H_INVOKESTATIC, "java/util/HashMap", "newHashMap", type, false);
+        String type = "(I)Ljava/util/" + kind + ";";
+        Handle reference = new Handle(Opcodes.H_INVOKESTATIC, "java/util/" + kind, "new" + kind, type, false);
 
-        creations.visitMethodInsn(Opcodes.INVOKESTATIC, "java/util/HashMap", "newHashMap", type, false);
+        creations.visitMethodInsn(Opcodes.INVOKESTATIC, "java/util/" + kind, "new" + kind, type, false);
         creations.visitInvokeDynamicInsn("apply", "()Ljava/util/function/IntFunction;", reference, reference);
 
         String factories = "dev/reknit/runtime/state/collections/NewCollections";
-        assertThat(called).containsExactly(factories + ".newHashMap" + type, factories);
+        assertThat(called).containsExactly(factories + ".new" + kind + type, factories);
     }
 }

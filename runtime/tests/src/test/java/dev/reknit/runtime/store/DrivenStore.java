@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A process with a store, which does what it is told line by line: append a record, or copy its folder as a program does that makes a backup of itself. */
+/** A process with a store, which does what it is told line by line: append a record, write a snapshot, or copy its folder as a program does that makes a backup of itself. */
 final class DrivenStore {
     private DrivenStore() {}
 
@@ -32,6 +32,10 @@ final class DrivenStore {
         if (order.startsWith("copy ")) {
             copy(folder, Path.of(order.substring("copy ".length())));
             return "copied";
+        }
+        if (order.equals("snapshot")) {
+            Snapshot written = store.writeSnapshot(store.durable(), output -> output.add(1, to -> to.putLong(7)));
+            return "snapshot at " + written.position();
         }
         try {
             return "" + store.append(1, buffer -> buffer.putLong(7), Durability.SYNC);

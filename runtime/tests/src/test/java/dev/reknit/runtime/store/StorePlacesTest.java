@@ -64,6 +64,7 @@ class StorePlacesTest {
                 "java.base,java.logging,java.management,java.sql,jdk.jfr");
         assertThat(small.answers().readLine()).isEqualTo("open");
         assertThat(small.tell("append")).isEqualTo("1");
+        assertThat(small.tell("snapshot")).isEqualTo("snapshot at 1");
     }
 
     @Test
