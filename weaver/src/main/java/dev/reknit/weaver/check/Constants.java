@@ -30,8 +30,7 @@ final class Constants {
         this.type = type;
     }
 
-    static void check(Subject durable, Problems problems) {
-        StateTypes types = StateTypes.of(durable.type(), durable.index());
+    static void check(Subject durable, StateTypes types, Problems problems) {
         Set<String> names = new TreeSet<>(types.declared());
         names.addAll(types.enums());
         for (String each : names) {

@@ -41,14 +41,14 @@ final class DurableCheck {
                     "the name of a store",
                     "is no name; name a store, as reknit.store.<name>.folder does, or leave it out");
         }
-        checkFormerNames();
+        StateTypes state = StateTypes.of(at.type(), at.index());
+        checkFormerNames(state);
         checkSources();
         checkConstructors();
         new GivenObjects(at, problems).check();
         BoundFields.check(at, problems);
-        Constants.check(at, problems);
-        TransientFields.check(at, problems);
-        Reflection.check(at, problems);
+        Constants.check(at, state, problems);
+        TransientFields.check(at, state, problems);
     }
 
     /** An object has its saved state at the end of the first constructor; what others do after that is done to it. */
@@ -111,9 +111,9 @@ final class DurableCheck {
     }
 
     /** Two classes of the state under one name in the store. */
-    private void checkFormerNames() {
+    private void checkFormerNames(StateTypes state) {
         Map<String, String> owners = new HashMap<>();
-        Set<String> names = new TreeSet<>(StateTypes.of(at.type(), at.index()).declared());
+        Set<String> names = new TreeSet<>(state.declared());
         for (String each : names) {
             owners.put(Display.dotted(each), each);
         }

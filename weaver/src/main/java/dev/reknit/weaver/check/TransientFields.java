@@ -20,10 +20,9 @@ final class TransientFields {
 
     private TransientFields() {}
 
-    static void check(Subject durable, Problems problems) {
+    static void check(Subject durable, StateTypes state, Problems problems) {
         Predicate<String> isLibrary = CallGraph.ofLibraries(durable.type());
-        List<ClassModel> types = new TreeSet<>(
-                        StateTypes.of(durable.type(), durable.index()).declared())
+        List<ClassModel> types = new TreeSet<>(state.declared())
                 .stream()
                         .filter(isLibrary.negate())
                         .flatMap(each -> durable.index().find(each).stream())

@@ -48,6 +48,7 @@ final class Names {
     static final String READER = Type.getInternalName(StateReader.class);
     static final String RECORDED = Type.getInternalName(Recorded.class);
     static final String FORMER_NAMES = Type.getDescriptor(FormerNames.class);
+    static final String REFLECTS = Marks.PREFIX + "reflects";
     static final String STATE = Marks.PREFIX + "state";
     static final String SAVE_FINAL = Marks.PREFIX + "saveFinal";
     static final String LOAD = Marks.PREFIX + "load";

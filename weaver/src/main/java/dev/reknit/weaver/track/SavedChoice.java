@@ -81,7 +81,9 @@ final class SavedChoice {
         }
         List<FieldModel> fields = type.fields().stream().filter(State::has).toList();
         boolean made = !injected.isOnlyMadeByItsConstructor(type);
-        return Optional.of(new SavedClass(type.name(), chained, made, fields, durable.apply(type)));
+        String classes = durable.apply(type);
+        boolean reflects = classes != null && Reflection.isReached(index, type, classes);
+        return Optional.of(new SavedClass(type.name(), chained, made, fields, classes, reflects));
     }
 
     /** The constant that names the fields separates them by blanks. */

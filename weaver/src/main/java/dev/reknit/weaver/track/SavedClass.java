@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param fields its own part of the state, in the order in which it is written
  * @param classes the names of the classes of which the state may have objects, separated by commas, if its objects outlive the process on
  *     their own; else null
+ * @param reflects whether they do, and its methods lead to writes by reflection
  */
 public record SavedClass(
         String name,
         boolean chained,
         boolean made,
         List<FieldModel> fields,
-        @Nullable String classes) {}
+        @Nullable String classes,
+        boolean reflects) {}

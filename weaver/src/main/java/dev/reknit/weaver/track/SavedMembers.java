@@ -35,7 +35,10 @@ final class SavedMembers {
     }
 
     void write() {
-        constant();
+        shape();
+        if (saved.reflects()) {
+            constant(Names.REFLECTS, "Z", 1);
+        }
         if (saved.made()) {
             constructor();
         }
@@ -46,7 +49,7 @@ final class SavedMembers {
     }
 
     /** Lines for {@code Shape}: the class, then its fields, each with the names it had before. */
-    private void constant() {
+    private void shape() {
         StringBuilder lines = new StringBuilder(type.binaryName());
         former(lines, type.annotations());
         for (FieldModel each : saved.fields()) {
@@ -58,7 +61,11 @@ final class SavedMembers {
             former(lines, each.annotations());
         }
         Limits.checkText(lines);
-        FieldVisitor field = into.visitField(CONSTANT, Names.STATE, "Ljava/lang/String;", null, lines.toString());
+        constant(Names.STATE, "Ljava/lang/String;", lines.toString());
+    }
+
+    private void constant(String name, String descriptor, Object value) {
+        FieldVisitor field = into.visitField(CONSTANT, name, descriptor, null, value);
         if (field != null) {
             field.visitEnd();
         }

@@ -84,10 +84,10 @@ final class CheckpointTask {
         if (durable.state() != DurableObject.State.READY) {
             throw notReady();
         }
-        if (reason == CheckpointReason.SHUTDOWN) {
-            unsaved.reflected().lookBetweenCalls();
-        }
-        if (!needed && durable.measures().changes() == 0 && !unsaved.mayHaveChanged()) {
+        if (!needed
+                && durable.measures().changes() == 0
+                && !unsaved.mayHaveChanged()
+                && !unsaved.reflected().findsAny(isLast())) {
             return;
         }
         long start = clock.nanoTime();
@@ -120,6 +120,10 @@ final class CheckpointTask {
             store.failed(durable, failure);
             throw failure;
         }
+    }
+
+    private boolean isLast() {
+        return reason == CheckpointReason.SHUTDOWN || reason == CheckpointReason.RELEASED;
     }
 
     /** Only who has asked, or has no other chance, is told. Others try again when the object is changed, or after a while. */
@@ -183,7 +187,7 @@ final class CheckpointTask {
 
     private boolean takeChanges() {
         store.store().hasten(durable.journal().last()); // It is written while the state is encoded.
-        if (!unsaved.look() && !needed && durable.measures().changes() == 0) {
+        if (!unsaved.look(isLast()) && !needed && durable.measures().changes() == 0) {
             return false;
         }
         Journal journal = durable.journal();

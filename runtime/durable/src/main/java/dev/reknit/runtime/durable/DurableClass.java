@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     YoungDaly} says
  * @param keep how many checkpoints are kept
  * @param classes the names of the classes that the state may have objects of
+ * @param reflects whether the weaver has seen that its methods lead to writes by reflection
  * @param outboxes read the fields that have one, by their names
  * @param key reads the key; null if there is none
  */
@@ -45,9 +47,13 @@ record DurableClass(
         Recover recover,
         OnDivergence onDivergence,
         Set<String> classes,
+        boolean reflects,
         JournaledMethods methods,
         Map<String, MethodHandle> outboxes,
         @Nullable MethodHandle key) {
+
+    /** The constant by which the weaver says so. */
+    private static final String REFLECTS = "reknit$reflects";
 
     /**
      * Reads them.
@@ -81,6 +87,8 @@ record DurableClass(
                 said.recover(),
                 said.onDivergence(),
                 names(type, classes),
+                Stream.of(type.getDeclaredFields())
+                        .anyMatch(each -> each.getName().equals(REFLECTS)),
                 outboxes.isEmpty() ? methods : Delivered.addTo(methods),
                 outboxes,
                 key(lookup));

@@ -559,9 +559,12 @@ final class DurableObject implements JournalOwner {
         deliveries.forEach(Delivery::await);
         fence(why);
         try {
-            unsaved.reflected().lookBetweenCalls();
             if (state == State.READY
-                    && (hold.isHolding() || unsaved.mayHaveChanged() || isFarBehind() || isRequested())) {
+                    && (hold.isHolding()
+                            || unsaved.mayHaveChanged()
+                            || isFarBehind()
+                            || isRequested()
+                            || unsaved.reflected().findsAny(true))) {
                 Checkpoints.join(request(CheckpointReason.RELEASED, false));
             }
         } catch (Throwable unsaved) {
@@ -672,6 +675,7 @@ final class DurableObject implements JournalOwner {
         state = State.CLOSED;
         triggers.stop();
         hold.end();
+        unsaved.reflected().end();
         journal.close(why);
     }
 

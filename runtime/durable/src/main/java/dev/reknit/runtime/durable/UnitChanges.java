@@ -55,6 +55,7 @@ final class UnitChanges implements ChangedObjects {
         UnitChanges found = new UnitChanges(unit);
         UnlockedParts.check(unit, log, found.locked);
         log.changedSince(0, found);
+        found.addSuspects();
         found.addThoseThatAreNew();
         List<DurableObject> changed = new ArrayList<>(found.locked);
         changed.retainAll(found.changed);
@@ -68,6 +69,17 @@ final class UnitChanges implements ChangedObjects {
         unit.changed(changed.size());
         if (Environment.current().wants(AtomicEvent.Committed.class)) {
             unit.describe(changed.stream().map(DurableObject::toString).collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** No log says whether reflection has written to them; what is saved of them finds that. */
+    private void addSuspects() {
+        for (DurableObject each : locked) {
+            if (each.unsaved().reflected().isSuspect()
+                    && each.saves()
+                    && !each.store().isOfOneObject()) {
+                tell(each, any -> {});
+            }
         }
     }
 

@@ -12,8 +12,6 @@ import dev.reknit.runtime.state.Several;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -50,7 +48,8 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     private final OutsideWrites told = new OutsideWrites();
     private final UnmarkedParts unmarked = new UnmarkedParts(this, table);
-    private final ReflectedWrites reflected = new ReflectedWrites(this, table, this::foundUnlessKnown);
+    private final ReflectedWrites reflected = new ReflectedWrites(this);
+    private final SecondLooks looks = new SecondLooks(this);
 
     /** Whether there was no memory to note what was written, or something that a checkpoint has was taken back. Set by any thread. */
     private volatile boolean unknown;
@@ -105,12 +104,6 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     /** How many entries the journal had written when the last call ended: it tells whether the next one is journaled. */
     private long entries;
 
-    /** Of what was written to the log. */
-    private final Deque<SecondLook> looks = new ArrayDeque<>();
-
-    /** Of what was written to a file. */
-    private volatile @Nullable SecondLook look;
-
     private final ReplicaDrift drift = new ReplicaDrift();
 
     UnsavedState(DurableObject durable) {
@@ -132,7 +125,6 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         since = position;
         changed = ChangedParts.nothing();
         logged = inLog ? ChangedParts.everything() : logged;
-        reflected.begin();
     }
 
     /** The state is what the constructor has made, unless it has {@linkplain #begin begun} with a checkpoint. */
@@ -153,7 +145,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         }
         if (since == NONE) {
             table.beginAnew();
-            reflected.begin();
+            encoding.written().forEach(table::expect);
         } else {
             table.forget(encoding.written(), last);
         }
@@ -199,6 +191,20 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     ReflectedWrites reflected() {
         return reflected;
+    }
+
+    SecondLooks looks() {
+        return looks;
+    }
+
+    /** What is in no checkpoint. */
+    ChangedParts changed() {
+        return changed;
+    }
+
+    /** What is in the log only. */
+    ChangedParts logged() {
+        return logged;
     }
 
     private void tell() {
@@ -329,7 +335,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     }
 
     /** What a comparison has found, or somebody has told: it was changed outside of calls. */
-    private void found(Object object) {
+    void found(Object object) {
         drift.found();
         changed.changed(object);
         dirty = true;
@@ -337,42 +343,37 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     }
 
     /** The same, where a call may come that has to meet it. */
-    private void foundOutside(Object object) {
+    void foundOutside(Object object) {
         found(object);
         durable.changedOutside();
     }
 
-    private void foundUnlessKnown(Object object) {
-        if (!dirty || !isKnown(object)) {
-            found(object);
-        }
-    }
-
-    /** Whether it is known that an object was changed since the last checkpoint in a file was taken. */
-    private boolean isKnown(Object object) {
-        return changed.has(object) || logged.has(object);
-    }
-
-    /** Looks once more at what a checkpoint in a file has. */
-    private void lookAtFile(SecondLook at, long bytes, Consumer<Object> found) {
-        at.lookAtKeys((collection, key) -> found(collection, key, logged.has(collection, key)));
-        at.goOn(bytes, this::isKnown, found);
-    }
-
-    /** The same for those in the log; what was changed since they were written is only in {@link #changed}. */
-    private void lookAtLog(Consumer<Object> found) {
-        while (!looks.isEmpty()) {
-            SecondLook at = looks.remove();
-            at.lookAtKeys((collection, key) -> found(collection, key, false));
-            at.goOn(Long.MAX_VALUE, each -> changed.has(each), found);
-        }
-    }
-
-    private void found(Object collection, @Nullable Object key, boolean known) {
-        if (!known && !changed.has(collection, key)) {
+    /** The same for what a map has for a key, or for an element of a set. */
+    void found(Object collection, @Nullable Object key) {
+        if (!changed.has(collection, key)) {
             drift.found();
             changedOutside(collection, key);
         }
+    }
+
+    /** Whether there is one that the next can build on. */
+    boolean hasCheckpoint() {
+        return since != NONE;
+    }
+
+    /** Whether the next checkpoint has everything, and is known to be needed. */
+    boolean isAllChanged() {
+        return unknown || (dirty && !changed.isKnown());
+    }
+
+    /** Whether it has an object, and is known to be needed. */
+    boolean isKnownToBeChanged(Object object) {
+        return (dirty || hasCheckpoint()) && changed.has(object);
+    }
+
+    /** Whether it is known that an object was changed since the last checkpoint in a file was taken. */
+    boolean isKnown(Object object) {
+        return changed.has(object) || logged.has(object);
     }
 
     private void changedOutside(Object collection, @Nullable Object key) {
@@ -389,7 +390,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             dirty = true;
         }
         told.drain(this::found, this::changedOutside);
-        lookAtLog(this::found);
+        looks.lookAtLog(this::found);
     }
 
     /** Takes note that a file was written. */
@@ -419,9 +420,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             opening = false;
             outside |= any;
         }
-        if (!looks.isEmpty() || look != null) {
-            lookBeforeCall();
-        }
+        lookBeforeCall();
         if (unmarked.isAnyGiven()) {
             unmarked.compareGiven(true, this::foundOutside);
         }
@@ -490,11 +489,8 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     /** What was written while a checkpoint was taken has to be in the log before the next call. Of a large checkpoint, each call looks at a part. */
     private void lookBeforeCall() {
-        lookAtLog(this::foundOutside);
-        SecondLook goesOn = look;
-        if (goesOn != null) {
-            lookAtFile(goesOn, MOST_BEFORE_CALL, this::foundOutside);
-            look = goesOn.isDone() ? null : goesOn;
+        if (looks.isAny()) {
+            boolean unused = looks.goOn(MOST_BEFORE_CALL);
         }
     }
 
@@ -543,6 +539,9 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
      */
     EncodedCheckpoint takeForLog() {
         gather();
+        if (hasCheckpoint()) {
+            reflected.beforeLogged();
+        }
         durable.takenBackParts().checkpointTaken();
         numberedBefore = table.last();
         Object self = Objects.requireNonNull(durable.object());
@@ -592,7 +591,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         outsideUnderWay = false;
         loggedSince = true;
         unsettled = !durable.isSettled();
-        looks.add(taken.encoding().look(taken.records().objects()));
+        looks.addOfLog(taken.encoding().look(taken.records().objects()));
     }
 
     /** Appends the records of a checkpoint; gives its position. {@code ofUnit}: whether it counts only if an atomic unit is kept. */
@@ -710,23 +709,20 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
 
     /** Whether something may have been changed that no call tells of. May be asked by any thread. */
     boolean mayHaveChanged() {
-        return dirty || unknown || look != null || !told.isEmpty() || table.compares();
+        return dirty || unknown || looks.isAnyOfFile() || !told.isEmpty() || table.compares();
     }
 
     /**
      * Looks for all that was changed since the last checkpoint in a file.
      *
+     * @param last whether the object is given up then
      * @return whether there is anything
      */
-    boolean look() {
+    boolean look(boolean last) {
         settle();
         gather();
-        SecondLook before = look;
-        if (before != null) {
-            lookAtFile(before, Long.MAX_VALUE, this::found);
-            look = null;
-        }
-        reflected.look();
+        looks.lookAtFile(Long.MAX_VALUE, this::found);
+        reflected.beforeFile(last);
         if (!dirty || changed.isKnown() || table.comparesLittle()) {
             // What is known to have changed is written if anything is, so only then need it not be compared.
             Consumer<Object> late = unmarked.foundByCheckpoint();
@@ -760,7 +756,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         } else {
             underWay.add(written);
         }
-        look = at;
+        looks.ofFile(at);
         SharedParts.tell(durable);
     }
 
@@ -777,7 +773,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         outside |= outsideUnderWay;
         outsideUnderWay = false;
         dirty = true;
-        look = null;
+        looks.ofFile(null);
     }
 
     /**
@@ -786,12 +782,10 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
      * @return whether there is more to do
      */
     boolean lookAgain() {
-        SecondLook goesOn = look;
-        if (goesOn == null) {
+        if (!looks.isAnyOfFile()) {
             return table.letGo(MOST_LET);
         }
-        lookAtFile(goesOn, PIECE, this::foundOutside);
-        look = goesOn.isDone() ? null : goesOn;
+        looks.lookAtFile(PIECE, this::foundOutside);
         return true;
     }
 }

@@ -1,86 +1,77 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.state.Digest;
-import java.util.ArrayDeque;
-import java.util.Arrays;
+import dev.reknit.runtime.state.Marked;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the woven objects of a small graph that hold something else than last time, though nobody may have told: reflection goes past every barrier. It
- * reads the whole graph, so it gives up for good on one that is large. For whoever has the graph's lock.
+ * Finds the woven objects of a graph that hold something else than a checkpoint has, though nobody has told: reflection goes past every barrier. For
+ * whoever has the graph's lock, and has finished each {@link SecondLook}. May be done piece by piece; it misses what is moved in between.
  */
 public final class Audit {
-    private static final int MOST_OBJECTS = 10_000;
-    private static final int MOST_BYTES = 1 << 20;
+    /** Work is counted in bytes. To get to an object takes about as long as to read so many. */
+    private static final int OBJECT = 100;
+
+    /** An element of a collection takes at least so many. */
+    private static final int ELEMENT = 8;
 
     private final ObjectTable table;
+    private final GraphWalk walk;
+    private long work;
 
-    /** Of each woven object, a hash of its identity and what it held; sorted. Null before the first look. */
-    private long @Nullable [] prints;
+    /** How many it has met that have a print. */
+    private long met;
 
-    private boolean givenUp;
-
-    /** Creates one that has not looked yet. */
-    public Audit(ObjectTable table) {
+    /** Creates one that was not begun. */
+    public Audit(ObjectTable table, Object root) {
         this.table = table;
+        this.walk = new GraphWalk(table, root);
+    }
+
+    /** Whether it has looked at all. Behind the last woven object there may be millions of values, which it leaves alone. */
+    public boolean isDone() {
+        return walk.isDone() || met >= table.prints().count();
+    }
+
+    /** How much it has done so far, in bytes or what takes as long. */
+    public long work() {
+        return work;
     }
 
     /**
-     * Goes through the graph, but not into objects that have a state of their own.
+     * Looks at the next object, and at more of them while that fits.
      *
-     * @param changed takes those that have a number, and are not as they were at the look before
+     * @param most so much {@link #work}
+     * @param changed takes those that are watched, and are not as they were saved
      */
-    public void look(Object root, Consumer<Object> changed) {
-        if (!givenUp) {
-            prints = walk(root, changed);
-            givenUp = prints == null;
+    public void goOn(long most, Consumer<Object> changed) {
+        long before = work;
+        while (!isDone() && (work == before || work - before + leastWork(walk.next()) <= most)) {
+            Object next = walk.next();
+            boolean read = walk.read();
+            work += OBJECT + (read ? table.trial().length() + elements(next) * ELEMENT : 0);
+            if (next instanceof Marked marked && isChanged(marked, read)) {
+                changed.accept(next);
+            }
         }
     }
 
-    private long @Nullable [] walk(Object root, Consumer<Object> changed) {
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> ahead = new ArrayDeque<>();
-        Consumer<Object> held = each -> {
-            if (mayLeadOn(each) && seen.add(each)) {
-                ahead.add(each);
-            }
-        };
-        LongStream.Builder now = LongStream.builder();
-        long bytes = 0;
-        seen.add(root);
-        for (Object next = root; next != null; next = ahead.poll()) {
-            if (seen.size() > MOST_OBJECTS || elements(next) > MOST_OBJECTS || bytes > MOST_BYTES) {
-                return null;
-            }
-            boolean saved = table.trial().writeByIdentity(next, held);
-            bytes += table.trial().length();
-            if (saved && next instanceof Saveable && table.isTold(next)) {
-                long print = Digest.mix(table.trial().print(), System.identityHashCode(next));
-                now.add(print);
-                if (prints != null && Arrays.binarySearch(prints, print) < 0 && table.isKnown(next)) {
-                    changed.accept(next);
-                }
-            }
+    private boolean isChanged(Marked object, boolean read) {
+        long number = table.keeper().number(object);
+        if (!table.prints().has(number)) {
+            return false;
         }
-        return bytes > MOST_BYTES ? null : now.build().sorted().toArray();
+        met++;
+        return !(read && table.prints().is(number, table.trial().print())) && object.reknit$mark() < 0;
     }
 
-    private static boolean mayLeadOn(Object object) {
-        return object.getClass().isArray()
-                ? object instanceof Object[]
-                : !(SaveableSerializer.listener(object) instanceof StateOwner);
+    private static long leastWork(Object object) {
+        return OBJECT + elements(object) * ELEMENT;
     }
 
     /** Without reading them. */
-    private static int elements(Object object) {
+    private static long elements(Object object) {
         if (object instanceof Saveable) {
             return 0;
         } else if (object instanceof Object[] all) {

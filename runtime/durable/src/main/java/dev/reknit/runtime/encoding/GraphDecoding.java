@@ -201,6 +201,12 @@ public final class GraphDecoding {
                 table.numberBehind(slots.number(i));
             }
         }
+        for (int i = 0; current && i < slots.count(); i++) {
+            Object made = slots.objects[i];
+            if (made != null) {
+                table.expect(made);
+            }
+        }
         table.letGo();
         table.compare(any -> false, changed -> {});
         return current;

@@ -4,13 +4,8 @@ import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -40,6 +35,9 @@ public final class ObjectTable extends Numbers {
 
     /** The numbers of what was saved before and is referred to by what was written since they were gathered anew. */
     private NumberSet referred = new NumberSet();
+
+    /** Of the woven objects among the saved ones, for an {@link Audit}. */
+    private Prints prints = new Prints();
 
     private boolean gathers;
 
@@ -166,21 +164,11 @@ public final class ObjectTable extends Numbers {
 
     /** Whether a part can still be reached. Goes through the whole graph, but not into objects that have a state of their own. */
     public boolean reaches(Object root, Object part) {
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<Object> ahead = new ArrayDeque<>(List.of(root));
-        for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
-            if (next == part) {
-                return true;
-            }
-            if (next == root || !(SaveableSerializer.listener(next) instanceof StateOwner)) {
-                trial.forEachHeld(next, each -> {
-                    if (seen.add(each)) {
-                        ahead.add(each);
-                    }
-                });
-            }
+        GraphWalk walk = new GraphWalk(this, root);
+        while (!walk.isDone() && walk.next() != part) {
+            boolean unused = walk.read();
         }
-        return false;
+        return !walk.isDone();
     }
 
     /** Whose marks the objects bear. */
@@ -308,11 +296,13 @@ public final class ObjectTable extends Numbers {
     /** Nothing counts as saved; all keep their numbers. */
     public void beginAnew() {
         saved = new NumberSet();
+        prints = new Prints();
     }
 
     /** What a merger of checkpoints left out is not saved any more; it is written anew should it come back. */
     public void forget(long number) {
         saved.remove(number);
+        prints.remove(number);
     }
 
     /** Whether to gather the numbers of what was saved before and is referred to by what is written from now on. */
@@ -488,8 +478,32 @@ public final class ObjectTable extends Numbers {
         return trial;
     }
 
+    Prints prints() {
+        return prints;
+    }
+
+    /** An object holds what a checkpoint has, or what needs none; if it is woven, that is what an {@link Audit} expects. */
+    public void expect(Object object) {
+        long number = wovenNumber(object);
+        if (number != 0 && trial.write(object)) {
+            prints.put(number, trial.print());
+        }
+    }
+
+    /** 0 unless it is woven, and tells this keeper of its changes. */
+    private long wovenNumber(Object object) {
+        return object instanceof Saveable && isTold(object) ? marks.number((Marked) object) : 0;
+    }
+
     /** An object was just written by the {@link #trial}; this is what it holds when it is compared next. */
     void looked(Object object) {
+        long number = wovenNumber(object);
+        if (number != 0) {
+            if (saved.has(number)) {
+                prints.put(number, trial.print());
+            }
+            return;
+        }
         int place = others.place(object);
         if (place >= 0) {
             others.print(place, trial.print());

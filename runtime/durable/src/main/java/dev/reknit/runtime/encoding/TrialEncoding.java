@@ -74,11 +74,11 @@ final class TrialEncoding {
         }
     }
 
-    /** The same, which gives those that it refers to meanwhile. */
-    boolean writeByIdentity(Object object, Consumer<Object> referred) {
+    /** The same with numbers, which gives those that it refers to meanwhile. */
+    boolean write(Object object, Consumer<Object> referred) {
         held = referred;
         try {
-            return writeByIdentity(object);
+            return write(object);
         } finally {
             held = null;
         }
@@ -87,12 +87,7 @@ final class TrialEncoding {
     /** Gives the objects that an object refers to, and that do not stand in its place. */
     void forEachHeld(Object holder, Consumer<Object> to) {
         List<Object> all = new ArrayList<>();
-        held = all::add;
-        try {
-            boolean unused = write(holder);
-        } finally {
-            held = null;
-        }
+        boolean unused = write(holder, all::add);
         all.forEach(to);
     }
 

@@ -7,8 +7,19 @@ final class Reflecting {
     private Reflecting() {}
 
     static void add(Object object, int amount) throws ReflectiveOperationException {
+        Field field = total(object);
+        field.setInt(object, field.getInt(object) + amount);
+    }
+
+    /** The same, of which the weaver sees nothing. */
+    static void addUnseen(Object object, int amount) throws ReflectiveOperationException {
+        Field field = total(object);
+        Field.class.getMethod("setInt", Object.class, int.class).invoke(field, object, field.getInt(object) + amount);
+    }
+
+    private static Field total(Object object) throws NoSuchFieldException {
         Field field = object.getClass().getDeclaredField("total");
         field.setAccessible(true);
-        field.setInt(object, field.getInt(object) + amount);
+        return field;
     }
 }

@@ -119,18 +119,6 @@ final class DurableCases {
         }
     }
 
-    @Checkpointed
-    @Expect(
-            "warning: @Checkpointed: leads to Field.set(…) in Patches. What reflection writes into a state of more than 10,000 objects is in no"
-                    + " checkpoint; call setters, or make those fields public")
-    static class Patched {
-        private String name = "";
-
-        void patch(String field, String value) throws ReflectiveOperationException {
-            Patches.apply(this, field, value);
-        }
-    }
-
     static class Locked {
         private final transient ReentrantLock lock = new ReentrantLock();
     }

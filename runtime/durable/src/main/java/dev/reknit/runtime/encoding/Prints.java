@@ -1,0 +1,69 @@
+package dev.reknit.runtime.encoding;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** By the number of an object, a hash of what a checkpoint has of it. In pages that are there while one of theirs is. Not safe for use by several threads. */
+final class Prints {
+    private static final int PAGE_BITS = 6;
+    private static final int PAGE = 1 << PAGE_BITS;
+    private static final int NONE = 0;
+    private static final int[] EMPTY = new int[PAGE];
+
+    private int[] @Nullable [] pages = new int[1] @Nullable [];
+    private long count;
+
+    /** How many objects have one. */
+    long count() {
+        return count;
+    }
+
+    boolean has(long number) {
+        return page(number)[place(number)] != NONE;
+    }
+
+    /** Whether an object has this one. */
+    boolean is(long number, long print) {
+        return page(number)[place(number)] == folded(print);
+    }
+
+    void put(long number, long print) {
+        int at = Math.toIntExact(number >>> PAGE_BITS);
+        if (at >= pages.length) {
+            pages = Arrays.copyOf(pages, Math.max(at + 1, pages.length * 2));
+        }
+        int[] page = pages[at];
+        if (page == null) {
+            page = new int[PAGE];
+            pages[at] = page;
+        }
+        count += page[place(number)] == NONE ? 1 : 0;
+        page[place(number)] = folded(print);
+    }
+
+    void remove(long number) {
+        if (has(number)) {
+            int[] page = page(number);
+            page[place(number)] = NONE;
+            count--;
+            if (Arrays.equals(page, EMPTY)) {
+                pages[(int) (number >>> PAGE_BITS)] = null;
+            }
+        }
+    }
+
+    private int[] page(long number) {
+        long at = number >>> PAGE_BITS;
+        int[] page = at < pages.length ? pages[(int) at] : null;
+        return page == null ? EMPTY : page;
+    }
+
+    private static int place(long number) {
+        return (int) number & (PAGE - 1);
+    }
+
+    private static int folded(long print) {
+        int half = Long.hashCode(print);
+        return half == NONE ? 1 : half;
+    }
+}

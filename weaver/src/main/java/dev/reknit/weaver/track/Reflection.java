@@ -1,0 +1,67 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.RawClassFile;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Sees whether the methods of a durable class lead to writes by reflection, which no barrier tells of. */
+final class Reflection {
+    private static final Pattern WRITERS = Pattern.compile(String.join(
+            "|",
+            "java/lang/reflect/Field\\.set(Boolean|Byte|Char|Short|Int|Long|Float|Double)?",
+            "java/lang/invoke/MethodHandles\\$Lookup\\.(findSetter|unreflectSetter|unreflectVarHandle)",
+            ".*/databind/.*\\.(updateValue|readerForUpdating|withValueToUpdate)",
+            "org/springframework/.*/(Reflection(Test)?Utils\\.setField|DirectFieldAccessor\\.<init>)",
+            "org/springframework/beans/PropertyAccessorFactory\\.forDirectFieldAccess",
+            "org/apache/commons/lang3?/reflect/FieldUtils\\.write(Declared)?Field"));
+
+    private Reflection() {}
+
+    /**
+     * Whether one is reached.
+     *
+     * @param state the binary names of the classes that its state may have objects of, separated by commas
+     */
+    static boolean isReached(ClassIndex index, ClassModel durable, String state) {
+        CodeUses code = new CodeUses(index);
+        List<String> made = List.of(state.replace('.', '/').split(","));
+        for (Use method : CallGraph.reach(index, code, durable, methods(index, durable), made)) {
+            for (Use each : code.of(method)) {
+                if (!each.isField() && writes(each.owner(), each.name())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Takes the internal name of a class, and that of a method. */
+    static boolean writes(String owner, String method) {
+        return WRITERS.matcher(owner + "." + method).matches();
+    }
+
+    /** With those that it inherits. */
+    private static List<Use> methods(ClassIndex index, ClassModel durable) {
+        List<Use> methods = new ArrayList<>();
+        Set<String> passed = new HashSet<>();
+        for (ClassModel type = durable; type != null && passed.add(type.name()); ) {
+            String name = type.name();
+            type.methods().stream()
+                    .filter(each -> !each.isStatic() && !each.isInitializer())
+                    .forEach(each -> methods.add(new Use(false, name, each.name(), each.descriptor())));
+            String parent = type.superName();
+            type = parent == null || RawClassFile.isPlatform(parent)
+                    ? null
+                    : index.find(parent).orElse(null);
+        }
+        return methods;
+    }
+}
