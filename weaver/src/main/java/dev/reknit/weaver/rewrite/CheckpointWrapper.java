@@ -8,17 +8,20 @@ final class CheckpointWrapper extends StateWrapper {
 
     private final boolean arguments;
     private final boolean testsResult;
+    private final boolean handsOut;
 
     /**
      * Creates one for a method.
      *
      * @param arguments whether the arguments are part of the state
      * @param testsResult whether a result may turn out not to be accepted
+     * @param handsOut whether a result may be a part of a durable state
      */
-    CheckpointWrapper(Emitter emit, boolean arguments, boolean testsResult) {
+    CheckpointWrapper(Emitter emit, boolean arguments, boolean testsResult, boolean handsOut) {
         super(emit, Names.SCOPE);
         this.arguments = arguments;
         this.testsResult = testsResult;
+        this.handsOut = handsOut;
     }
 
     @Override
@@ -33,6 +36,11 @@ final class CheckpointWrapper extends StateWrapper {
 
     @Override
     void succeeded(int result) {
+        if (handsOut) {
+            loadOpened();
+            emit.loadBoxedResult(result);
+            emit.callRuntime(type, "returning", "(Ljava/lang/Object;)V");
+        }
         loadOpened();
         if (testsResult) {
             emit.loadBoxedResult(result);

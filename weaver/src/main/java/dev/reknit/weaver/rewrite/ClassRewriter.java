@@ -25,6 +25,7 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
@@ -323,13 +324,16 @@ public final class ClassRewriter extends ClassVisitor {
         return emit;
     }
 
-    private static StateWrapper wrapper(MethodPlan method, Emitter emit, boolean hasMonitor) {
+    private StateWrapper wrapper(MethodPlan method, Emitter emit, boolean hasMonitor) {
         if (method.isAtomic()) {
             return new AtomicWrapper(emit);
         }
+        boolean handsOut = plan.durable() != null
+                && plan.replicas() == null
+                && method.method().result().getSort() >= Type.ARRAY;
         return method.isJournaled()
                 ? new JournalWrapper(emit, hasMonitor)
-                : new CheckpointWrapper(emit, method.capturesArguments(), method.testsResult());
+                : new CheckpointWrapper(emit, method.capturesArguments(), method.testsResult(), handsOut);
     }
 
     private Emitter emitter(MethodPlan method, MethodVisitor code) {

@@ -441,6 +441,11 @@ final class DurableObject implements JournalOwner {
     }
 
     @Override
+    public boolean isChanged(UndoLog log, int from) {
+        return !WrittenObjects.since(log, from).isEmpty();
+    }
+
+    @Override
     public WrittenHash writtenHash() {
         return unsaved.table().writtenHash();
     }

@@ -62,7 +62,7 @@ final class UnmarkedParts {
         }
     }
 
-    /** A journaled call returns one. */
+    /** A call returns one. */
     void returned(Object part) {
         handedOut.add(part);
         inHandsOfCaller(part);
@@ -189,7 +189,7 @@ final class UnmarkedParts {
         DurableObject owner = state.durable();
         if (state.has(part) && owner.store().isFirst(List.of(owner.type().type(), part.getClass()))) {
             owner.store()
-                    .notice("A " + part.getClass().getSimpleName() + " of " + owner
+                    .notice("Some " + part.getClass().getSimpleName() + " of " + owner
                             + " was changed outside of its methods, long after it was given or taken out. Only a checkpoint has"
                             + " found that, and a crash before it would have lost the change; change it in a @Journaled method,"
                             + " or take it out again before you change it");

@@ -28,9 +28,6 @@ public interface JournalOwner extends StateOwner {
      */
     long numberOf(Object argument, UndoLog log);
 
-    /** A journaled call returns something that cannot tell when it is changed, and may be a part of the state. */
-    default void handedOut(Object result) {}
-
     /** The entry of a call is about to be appended: other owners among its arguments have to be there when it is run again. */
     default void saveReferred() {}
 

@@ -38,6 +38,9 @@ public interface CommitListener {
      */
     default void leaving(Answer answer, @Nullable Site site) {}
 
+    /** A call returns something that cannot tell when it is changed, and may be a part of the state. Called with the object's lock held. */
+    default void handedOut(Object result) {}
+
     /** Whether other machines have the object, too, so that nobody may wait for its calls within a scope on it. */
     default boolean isReplicated() {
         return false;

@@ -248,6 +248,19 @@ final class LogScope extends Scope {
         return log;
     }
 
+    /** A call or unit around it that holds the object has copied the result, and tells of what it returns itself. */
+    @Override
+    public void returning(@Nullable Object result) {
+        CommitListener listener = heldBefore == 0 ? listener() : null;
+        if (listener != null && result != null && CopyRules.isCopied(result)) {
+            try {
+                listener.handedOut(result);
+            } catch (VirtualMachineError exhausted) {
+                // The scope has to end. The next checkpoint compares it all the same.
+            }
+        }
+    }
+
     @Override
     public void succeeded() {
         endInner();

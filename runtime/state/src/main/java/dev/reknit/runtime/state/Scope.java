@@ -43,6 +43,9 @@ public abstract class Scope {
      */
     public abstract void failed(Throwable failure);
 
+    /** The body of a durable object's method returned an object, which the caller may change later. Does not end the scope. */
+    public void returning(@Nullable Object result) {}
+
     /** The body returned: ends the scope and leaves the state as it is. */
     public abstract void succeeded();
 

@@ -1,7 +1,9 @@
 package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.CheckpointEvent;
@@ -25,6 +27,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Parts that cannot tell of a change are changed outside of calls, and neither a call nor a checkpoint follows. */
 class LeftAloneTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** The call counts as a change, so the object was not left alone in the first two seconds. */
+    private static final Set<Change> BY_CALLS =
+            Set.of(Change.RETURNED, Change.GIVEN, Change.OF_GUARDED_CALL, Change.OF_ATOMIC_CALL);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final VirtualTime time = VirtualTime.manual();
@@ -66,8 +72,22 @@ class LeftAloneTest {
             return row;
         }
 
+        @Checkpointed
+        int[] guardedHours() {
+            return hours;
+        }
+
+        @Atomic
+        int[] atomicHours() {
+            return hours;
+        }
+
         int[] hours() {
             return hours;
+        }
+
+        void work() {
+            hours[0]++;
         }
 
         Date seen() {
@@ -94,6 +114,8 @@ class LeftAloneTest {
 
     enum Change {
         ARRAY("[0, 8] 0 [] [] 00"),
+        OF_GUARDED_CALL("[0, 9] 0 [] [] 00"),
+        OF_ATOMIC_CALL("[0, 2] 0 [] [] 00"),
         DATE("[0, 0] 7 [] [] 00"),
         SET("[0, 0] 0 [FRIDAY] [] 00"),
         RETURNED("[0, 0] 0 [] [[3]] 00"),
@@ -111,6 +133,8 @@ class LeftAloneTest {
         String on(Roster roster) {
             switch (this) {
                 case ARRAY -> roster.hours()[1] = 8;
+                case OF_GUARDED_CALL -> roster.guardedHours()[1] = 9;
+                case OF_ATOMIC_CALL -> roster.atomicHours()[1] = 2;
                 case DATE -> roster.seen().setTime(7);
                 case SET -> roster.days().add(DayOfWeek.FRIDAY);
                 case RETURNED -> roster.addRow()[0] = 3;
@@ -152,10 +176,23 @@ class LeftAloneTest {
         Checkpoints.checkpoint(roster);
         pass(1, storeOf(roster));
         String right = change.on(roster);
-        pass(change == Change.RETURNED || change == Change.GIVEN ? 4 : 2, storeOf(roster));
+        pass(BY_CALLS.contains(change) ? 4 : 2, storeOf(roster));
         world.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World ignored = world()) {
             assertThat(new Roster().state()).isEqualTo(right);
+        }
+    }
+
+    @Test
+    void guardedCallThatOnlyCopiesParts_isAnsweredAfterTheRelease() {
+        try (World ignored = world()) {
+            Roster roster = new Roster();
+            roster.addRow();
+            Checkpoints.release(roster);
+
+            assertThat(roster.guardedHours()).containsExactly(0, 0);
+            assertThatThrownBy(roster::work).hasMessageContaining("was released");
+            assertThat(roster.hours()).containsExactly(0, 0);
         }
     }
 
