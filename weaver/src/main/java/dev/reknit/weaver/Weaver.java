@@ -18,6 +18,7 @@ import dev.reknit.weaver.select.Rules;
 import dev.reknit.weaver.select.Selection;
 import dev.reknit.weaver.track.FrontFields;
 import dev.reknit.weaver.track.HelperRewriter;
+import dev.reknit.weaver.track.Reflection;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingDecisions;
@@ -147,6 +148,9 @@ public final class Weaver {
         problems.addAll(outdated(plan, classFile, nest, index));
         if (plan.durable() != null && ownership != null) {
             problems.addAll(ownership.recordHelpers(plan.type(), classFile, new NestPlans(this, rules, index)));
+            if (nest != null) {
+                Reflection.warning(plan.type(), nest).ifPresent(problems::add);
+            }
         }
         return report.withProblems(problems);
     }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -9,11 +10,12 @@ import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Sees whether the methods of a durable class lead to writes by reflection, which no barrier tells of. */
-final class Reflection {
+public final class Reflection {
     private static final Pattern WRITERS = Pattern.compile(String.join(
             "|",
             "java/lang/reflect/Field\\.set(Boolean|Byte|Char|Short|Int|Long|Float|Double)?",
@@ -41,6 +43,16 @@ final class Reflection {
             }
         }
         return false;
+    }
+
+    /** For a durable class whose methods lead to one: checkpoints find what it writes, but no log has what was there before. */
+    public static Optional<Problem> warning(ClassModel durable, TrackedNest nest) {
+        String message = "its methods lead to writes by reflection. A call that fails may not take these back, and each"
+                + " checkpoint compares the whole state to find them; change a copy and put that in its place, or call setters";
+        return Optional.ofNullable(nest.saved().get(durable.name()))
+                .filter(SavedClass::reflects)
+                .map(any -> new Problem(
+                        Problem.Severity.WARNING, durable.binaryName(), "", "Checkpointed", null, null, message));
     }
 
     /** Takes the internal name of a class, and that of a method. */

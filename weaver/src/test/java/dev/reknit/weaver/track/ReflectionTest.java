@@ -2,10 +2,39 @@ package dev.reknit.weaver.track;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Checkpointed;
+import dev.reknit.weaver.Weaver;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassIndex;
+import java.lang.reflect.Field;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReflectionTest {
+    @Checkpointed
+    static final class Patched {
+        private String name = "";
+
+        void patch(Field field, String value) throws IllegalAccessException {
+            field.set(this, name + value);
+        }
+    }
+
+    @Test
+    void durableClassThatLeadsToAWriter_isWarnedOf() {
+        ClassIndex index = ClassIndex.of(Patched.class.getClassLoader());
+        Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
+        byte[] classFile =
+                Objects.requireNonNull(index.read(Patched.class.getName().replace('.', '/')));
+
+        assertThat(weaver.weave(classFile, index).report().problems())
+                .extracting(Problem::message)
+                .anyMatch(
+                        each -> each.startsWith("its methods lead to writes by reflection. A call that fails may not"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "java/lang/reflect/Field, set, true",

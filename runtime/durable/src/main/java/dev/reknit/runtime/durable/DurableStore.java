@@ -56,6 +56,7 @@ final class DurableStore implements Viewed {
     private final AtomicInteger users = new AtomicInteger();
     private final AtomicBoolean toldOfEnd = new AtomicBoolean();
     private final Set<Object> subjects = ConcurrentHashMap.newKeySet();
+    private final Map<Class<?>, String> reflected = new ConcurrentHashMap<>();
 
     /** How long it took to look who is in it. */
     private long tookNanos;
@@ -382,6 +383,11 @@ final class DurableStore implements Viewed {
     /** Whether a subject comes up for the first time, so that it is worth a notice. */
     boolean isFirst(Object subject) {
         return subjects.add(subject);
+    }
+
+    /** The durable classes in whose states {@link ReflectedWrites} were found, each with the name of the first class that was written to. */
+    Map<Class<?>, String> reflected() {
+        return reflected;
     }
 
     /** Warns in the program's log. */

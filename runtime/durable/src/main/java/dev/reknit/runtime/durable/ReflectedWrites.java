@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Says when one state has an {@link Audit} for what reflection has written. A checkpoint takes the place of the calls before it, so each ought to have
  * one; but that takes as long as the state is large. So it has one if that is cheap, if it is the last, or if the state is <i>suspect</i>: the weaver has
- * seen that its methods lead to reflection, or an audit has found something. Otherwise a thread of the store makes up for it later, piece by piece.
+ * seen that its methods lead to reflection, or an audit of any object of its class has found something. Otherwise a thread of the store makes up for it later, piece by piece.
  *
  * <p>For whoever has the object's lock, but for what says otherwise.
  */
@@ -31,9 +31,6 @@ final class ReflectedWrites {
 
     /** That of the last audit, or less if that was given up. */
     private long work;
-
-    /** The class of the first object that reflection was found to have written; null if none was. */
-    private @Nullable String foundIn;
 
     /** How many calls the journal had written at the last audit that was made in one piece. */
     private long calls = -1;
@@ -80,7 +77,11 @@ final class ReflectedWrites {
 
     /** Whether each checkpoint has an audit. */
     boolean isSuspect() {
-        return foundIn != null || state.durable().type().reflects();
+        return state.durable().type().reflects() || foundIn() != null;
+    }
+
+    private @Nullable String foundIn() {
+        return state.durable().store().reflected().get(state.durable().type().type());
     }
 
     private void auditNowOrLater(long most, Consumer<Object> found) {
@@ -92,7 +93,7 @@ final class ReflectedWrites {
             if (state.hasCheckpoint()) {
                 later();
             }
-        } else if (work > (foundIn == null ? SMALL : TINY) && isSuspect()) {
+        } else if (work > (foundIn() == null ? SMALL : TINY) && isSuspect()) {
             tell();
         }
     }
@@ -121,8 +122,11 @@ final class ReflectedWrites {
     }
 
     private void convict(Object object) {
-        if (foundIn == null && state.table().isSaved(object)) {
-            foundIn = object.getClass().getSimpleName();
+        DurableObject durable = state.durable();
+        if (state.table().isSaved(object)) {
+            durable.store()
+                    .reflected()
+                    .putIfAbsent(durable.type().type(), object.getClass().getSimpleName());
         }
         state.found(object);
     }
@@ -132,11 +136,12 @@ final class ReflectedWrites {
         if (durable.store().isFirst(List.of(durable.type().type(), ReflectedWrites.class))) {
             String why = durable.type().reflects()
                     ? "its methods lead to writes by reflection"
-                    : "a " + foundIn + " was changed past its woven code, as by reflection. Until a process has found"
+                    : "some " + foundIn()
+                            + " was changed past its woven code, as by reflection. Until a process has found"
                             + " that, a crash may lose such a change";
             durable.store()
-                    .notice("Each checkpoint of " + durable + " compares all of its state while calls wait, since "
-                            + why + ". Call setters instead");
+                    .notice("Each checkpoint of each " + durable.type().type().getName()
+                            + " compares all of its state while calls wait, since " + why + ". Call setters instead");
         }
     }
 
@@ -184,13 +189,13 @@ final class ReflectedWrites {
             return true;
         }
         Audit audit = begun == null ? new Audit(state.table(), self) : begun;
-        if (goOn(audit, PIECE, PIECE, this::convict)) {
-            work = audit.work();
-        } else if (foundIn == null) {
-            submit(audit);
-        }
-        if (foundIn != null) {
+        boolean done = goOn(audit, PIECE, PIECE, this::convict);
+        if (isSuspect()) { // That has an audit of its own.
             var unused = durable.request(CheckpointReason.LEFT_ALONE, false);
+        } else if (done) {
+            work = audit.work();
+        } else {
+            submit(audit);
         }
         return true;
     }

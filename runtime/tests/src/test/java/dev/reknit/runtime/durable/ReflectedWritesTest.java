@@ -110,10 +110,23 @@ class ReflectedWritesTest {
         assertThat(notices()).isEmpty();
         pass(2, unseen);
 
-        assertThat(notices()).singleElement().asString().contains("a Line was changed past its woven code");
+        assertThat(notices()).singleElement().asString().contains("some Line was changed past its woven code");
         unseen.add(2);
         checkpoint(unseen, inFile);
         assertThat(afterCrash(Unseen::new).total()).isEqualTo(7);
+    }
+
+    @Test
+    void foundInOneObject_isLookedForInAllOfItsClass() throws ReflectiveOperationException {
+        Unseen first = saved(new Unseen(), TINY);
+        first.add(2);
+        Checkpoints.checkpoint(first);
+        Checkpoints.release(first);
+        Unseen second = saved(new Unseen(), LARGE);
+        second.add(3);
+        Checkpoints.checkpoint(second);
+
+        assertThat(afterCrash(Unseen::new).total()).isEqualTo(5);
     }
 
     @Test
