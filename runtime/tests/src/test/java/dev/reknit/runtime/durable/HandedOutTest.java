@@ -277,7 +277,7 @@ class HandedOutTest {
                 checkpointAndLookAgain(shop);
                 row[0] = now;
             }
-            assertThat(lateFinds(world)).hasSize(warnings).allMatch(each -> each.contains("A String[] of shop"));
+            assertThat(lateFinds(world)).hasSize(warnings).allMatch(each -> each.contains("Some String[] of shop"));
         }
     }
 
