@@ -7,21 +7,44 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.Weaving;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What cannot be saved is not changed either: the call throws, and says what helps. */
 class RefusedChangesTest {
     private static final ClassIndex INDEX = ClassIndex.of(RefusedChangesTest.class.getClassLoader());
+
+    private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+    private final Environment.Binding binding = environment.bind();
+
+    @BeforeEach
+    void open(@TempDir Path folder) {
+        Stores.of(environment).bind("default", FolderStore.open(folder, FolderStoreSettings.DEFAULTS));
+    }
+
+    @AfterEach
+    void close() {
+        Stores.of(environment).close();
+        binding.close();
+    }
 
     /** Of every kind of method that may change something. */
     @Checkpointed
