@@ -41,6 +41,9 @@ final class Hold {
     /** How long that took last. */
     private volatile long lookNanos;
 
+    /** Whether it is held for what was handed out, and no change was told since. */
+    private volatile boolean isUnchanged;
+
     private @Nullable Cancellable timer;
     private long changes;
     private boolean ended;
@@ -51,9 +54,16 @@ final class Hold {
 
     /** Something was changed, and no record of the log has it. Called with the object's lock held; does not wait for anything. */
     void changed() {
-        if (held == null) {
-            begin();
+        if (held == null || isUnchanged) {
+            beginChanged();
         }
+    }
+
+    /** To take a part out and to change it is one use of the object. */
+    private synchronized void beginChanged() {
+        isUnchanged = false;
+        changes = durable.measures().changes();
+        begin();
     }
 
     /** Somebody has a part that cannot tell when it is changed. Called by any thread; does not wait for anything, nor throw. */
@@ -69,6 +79,7 @@ final class Hold {
 
     private synchronized void beginLooks() {
         looks = LOOKS;
+        isUnchanged |= held == null;
         begin();
     }
 

@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LeftAloneTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
-    /** The call, or the write that woven code tells of, counts as a change, so the object was not left alone in the first two seconds. */
-    private static final Set<Change> TOLD =
-            Set.of(Change.RETURNED, Change.GIVEN, Change.OF_GUARDED_CALL, Change.OF_ATOMIC_CALL, Change.PUBLIC_FIELD);
+    /** The call counts as a change, so the object was not left alone in the first two seconds. */
+    private static final Set<Change> BY_CALLS =
+            Set.of(Change.RETURNED, Change.GIVEN, Change.OF_GUARDED_CALL, Change.OF_ATOMIC_CALL);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final VirtualTime time = VirtualTime.manual();
@@ -176,7 +176,7 @@ class LeftAloneTest {
         Checkpoints.checkpoint(roster);
         pass(1, storeOf(roster));
         String right = change.on(roster);
-        pass(TOLD.contains(change) ? 4 : 2, storeOf(roster));
+        pass(BY_CALLS.contains(change) ? 4 : 2, storeOf(roster));
         world.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World ignored = world()) {
             assertThat(new Roster().state()).isEqualTo(right);
