@@ -25,11 +25,17 @@ record JournaledMethod(
         boolean added) {
     static final MethodType FORM = MethodType.methodType(Object.class, Object.class, Object[].class);
 
-    static JournaledMethod of(int number, Method method, MethodHandle direct, boolean added) {
+    /**
+     * That of a method with the annotation.
+     *
+     * @param overridden by how many journaled methods. Another method may still call it by {@code super}, so it has entries of its own: those of
+     *     {@code super.deposit}
+     */
+    static JournaledMethod of(int number, Method method, int overridden, MethodHandle direct, boolean added) {
         Journaled journaled = method.getAnnotation(Journaled.class);
         return new JournaledMethod(
                 number,
-                journaled.name().isEmpty() ? method.getName() : journaled.name(),
+                "super.".repeat(overridden) + (journaled.name().isEmpty() ? method.getName() : journaled.name()),
                 journaled.version(),
                 journaled.durability(),
                 method,

@@ -29,10 +29,10 @@ public final class JournaledMethods {
      */
     public static JournaledMethods of(MethodHandles.Lookup lookup) {
         JournaledMethods found = new JournaledMethods();
-        Map<String, Method> overriding = new HashMap<>();
+        Map<String, Integer> overrides = new HashMap<>();
         for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
             for (Method method : sorted(each)) {
-                found.add(method, overriding, lookup);
+                found.add(method, overrides, lookup);
             }
         }
         return found;
@@ -45,7 +45,7 @@ public final class JournaledMethods {
      * @param call makes a call; takes the object before these
      */
     public JournaledMethods and(Method method, MethodHandle call) {
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, call, true);
+        JournaledMethod made = JournaledMethod.of(methods.size(), method, 0, call, true);
         byEntry.put(made.entry(), made);
         methods.add(made);
         byMethod.put(method, made);
@@ -70,17 +70,11 @@ public final class JournaledMethods {
                         .toMethodDescriptorString();
     }
 
-    private void add(Method method, Map<String, Method> overriding, MethodHandles.Lookup lookup) {
-        Method lower = overriding.putIfAbsent(signature(method), method);
-        if (lower != null && !Modifier.isPrivate(method.getModifiers())) {
-            // A call of it by super is part of the call of the one that overrides it.
-            JournaledMethod of = byMethod.get(lower);
-            if (of != null) {
-                byMethod.put(method, of);
-            }
-            return;
-        }
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, handle(method, lookup), false);
+    /** Adds one of the class or a superclass; {@code overrides} counts those of each signature that came before it. */
+    private void add(Method method, Map<String, Integer> overrides, MethodHandles.Lookup lookup) {
+        int below = overrides.merge(signature(method), 1, Integer::sum) - 1;
+        int overridden = Modifier.isPrivate(method.getModifiers()) ? 0 : below;
+        JournaledMethod made = JournaledMethod.of(methods.size(), method, overridden, handle(method, lookup), false);
         JournaledMethod other = byEntry.putIfAbsent(made.entry(), made);
         if (other != null) {
             throw new IllegalStateException("@Journaled methods " + other + " and " + made + " are both " + made.entry()
