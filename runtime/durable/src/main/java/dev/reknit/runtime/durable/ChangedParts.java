@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.collections.BinOrder;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -164,6 +165,7 @@ final class ChangedParts implements ChangedObjects {
     void writeTo(GraphEncoding encoding) {
         sort();
         if (objects != null) {
+            objects.replaceAll((object, keys) -> BinOrder.takeChanged(object) ? ALL_KEYS : keys);
             objects.forEach((object, keys) -> {
                 if (keys == ALL_KEYS) {
                     encoding.changed(object);

@@ -202,7 +202,7 @@ final class CheckpointTask {
         durable.referred().save(false);
         long root = encoded.root();
         position = store.store().isArchived() && store.store().failure() == null
-                ? unsaved.appendCopy(encoded)
+                ? LoggedCheckpoints.appendCopy(durable, encoded)
                 : Math.max(journal.last(), store.store().durable());
         header = new CheckpointHeader(
                 durable.identity(),

@@ -57,8 +57,17 @@ final class LoggedCheckpoints implements RecordReader {
         this.position = position;
     }
 
-    /** Appends one, and gives its position. One without a stamp is of a unit, whose record has the time. */
-    static long append(DurableObject durable, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
+    /** Appends one, and gives its position. {@code ofUnit}: whether it counts only if an atomic unit is kept, whose record has the time. */
+    static long append(DurableObject durable, EncodedCheckpoint taken, boolean ofUnit) {
+        return append(durable, taken, ofUnit ? null : CheckpointStamp.now(false));
+    }
+
+    /** Appends what is about to be written to a file, which is to have the position that this gives. */
+    static long appendCopy(DurableObject durable, EncodedCheckpoint taken) {
+        return append(durable, taken, CheckpointStamp.now(true));
+    }
+
+    private static long append(DurableObject durable, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
         Journal journal = durable.journal();
         CheckpointHeader header = new CheckpointHeader(
                 durable.identity(),

@@ -33,7 +33,7 @@ final class RestoredObject implements ReplayListener {
     void savePresent() {
         EncodedCheckpoint taken = takeAll();
         try {
-            position = unsaved.append(taken, false);
+            position = LoggedCheckpoints.append(durable, taken, false);
         } catch (Throwable failure) {
             unsaved.putBack(taken);
             throw failure;
@@ -87,7 +87,7 @@ final class RestoredObject implements ReplayListener {
     UnitRecord.Part prepare() {
         EncodedCheckpoint taken = takeAll();
         past = taken;
-        position = unsaved.append(taken, true);
+        position = LoggedCheckpoints.append(durable, taken, true);
         return new UnitRecord.Part(durable.journal().number(), position);
     }
 

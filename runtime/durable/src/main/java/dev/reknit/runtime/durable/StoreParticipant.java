@@ -112,7 +112,7 @@ final class StoreParticipant implements Participant {
             List<UnitRecord.Part> parts = new ArrayList<>(changes.size());
             for (Change each : changes) {
                 if (each.taken != null) {
-                    each.position = each.durable.unsaved().append(each.taken, true);
+                    each.position = LoggedCheckpoints.append(each.durable, each.taken, true);
                     parts.add(new UnitRecord.Part(each.durable.journal().number(), each.position));
                 }
             }

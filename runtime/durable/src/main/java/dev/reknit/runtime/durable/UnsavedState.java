@@ -81,6 +81,9 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
     /** Whether the call that goes on is not journaled, but one within it. */
     private boolean mixed;
 
+    /** Whether a rollback has left a hash table in an order that the log does not lead to. */
+    private boolean reordered;
+
     private boolean any;
 
     /** Whether the store has nothing of the object yet. The constructor of the next process may set something else, so calls alone would not tell the state. */
@@ -178,6 +181,12 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             tell();
         }
         return noted;
+    }
+
+    @Override
+    public void reordered(Object hashTable, boolean byRollback) {
+        changed.changed(hashTable);
+        reordered |= byRollback;
     }
 
     @Override
@@ -425,9 +434,9 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             unmarked.compareGiven(true, this::foundOutside);
         }
         boolean anyNew = lookAtHandedOut();
-        if (outside || outsideUnderWay || !told.isEmpty()) {
+        if (reordered || isOnlyHere()) {
             settle();
-            if (outside || outsideUnderWay || !told.isEmpty()) {
+            if (reordered || isOnlyHere()) {
                 log(log);
             }
         }
@@ -521,7 +530,7 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
             if (log != null) {
                 durable.saveReferred();
             }
-            position = append(taken, false);
+            position = LoggedCheckpoints.append(durable, taken, false);
         } catch (Throwable failure) {
             putBack(taken);
             throw failure;
@@ -590,19 +599,10 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         underWay = ChangedParts.nothing();
         outside = false;
         outsideUnderWay = false;
+        reordered = false;
         loggedSince = true;
         unsettled = !durable.isSettled();
         looks.addOfLog(taken.encoding().look(taken.records().objects()));
-    }
-
-    /** Appends the records of a checkpoint; gives its position. {@code ofUnit}: whether it counts only if an atomic unit is kept. */
-    long append(EncodedCheckpoint taken, boolean ofUnit) {
-        return LoggedCheckpoints.append(durable, taken, ofUnit ? null : CheckpointStamp.now(false));
-    }
-
-    /** Appends what is about to be written to a file, which is to have the position that this gives. */
-    long appendCopy(EncodedCheckpoint taken) {
-        return LoggedCheckpoints.append(durable, taken, CheckpointStamp.now(true));
     }
 
     // ---- replicas

@@ -64,6 +64,12 @@ final class ElementsSerializer extends Serializer {
     }
 
     @Override
+    void refill(Object there, StateReader from) {
+        TableLength.restore(there, from.peekSize());
+        super.refill(there, from);
+    }
+
+    @Override
     void clear(Object there) {
         ((Collection<?>) there).clear();
     }

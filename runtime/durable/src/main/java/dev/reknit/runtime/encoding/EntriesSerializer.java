@@ -37,7 +37,15 @@ final class EntriesSerializer extends Serializer {
     @Override
     Object make(StateReader from) {
         int size = from.takeSize();
-        return basis.make().make(from, size);
+        Map<?, ?> made = basis.make().make(from, size);
+        TableLength.restore(made, size);
+        return made;
+    }
+
+    @Override
+    void refill(Object there, StateReader from) {
+        TableLength.restore(there, from.peekSize());
+        super.refill(there, from);
     }
 
     @Override

@@ -78,6 +78,9 @@ public final class ObjectTable extends Numbers {
          */
         default void handedOut(Object part) {}
 
+        /** As {@link Keeper#reordered}. Called with the lock of the graph held. */
+        default void reordered(Object table, boolean byRollback) {}
+
         /** A call on another object has taken back what it had written, and is over; may wait. */
         default void takenBackByAnother() {}
     }
@@ -134,6 +137,11 @@ public final class ObjectTable extends Numbers {
         protected boolean handedOut(Marked holder, @Nullable Object part) {
             listener.handedOut(part == null ? holder : part);
             return true;
+        }
+
+        @Override
+        protected void toldOfOrder(Marked table, boolean byRollback) {
+            listener.reordered(table, byRollback);
         }
 
         @Override

@@ -308,6 +308,21 @@ public final class StateReader extends ByteInput {
         return Math.max(0, Math.min(takeInt(), Math.max(FEW, graph.stored().size())));
     }
 
+    /** The same without taking it; 0 if what was saved does not begin with that. */
+    int peekSize() {
+        StoredClass type = stored;
+        if (changed != null
+                || type == null
+                || type.finals == 0
+                || !type.fields().get(0).name().equals("size")) {
+            return 0;
+        }
+        int before = at;
+        int size = takeSize();
+        at = before;
+        return size;
+    }
+
     /** The length of an array. */
     int takeLength() {
         int length = takeInt();

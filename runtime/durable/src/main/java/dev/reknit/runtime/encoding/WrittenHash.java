@@ -165,6 +165,15 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
+    /** With what an iteration order decides, the same values may go to other keys. */
+    @Override
+    public void mapped(@Nullable Object key, @Nullable Object value) {
+        given(value);
+        if (value != null && Digest.tells(value) && key != null && Digest.tells(key)) {
+            add(Digest.mix(Digest.of(key), Digest.of(value)), 1);
+        }
+    }
+
     @Override
     public void fields(Object holder, @Nullable Object[] before, int from, int to) {
         HashedClass type = classOf(holder);

@@ -30,7 +30,8 @@ class IterationOrderTest {
             Map<Integer, Integer> read = (Map<Integer, Integer>) Saved.copy(map);
             assertSameOrder(seed, read.keySet(), map.keySet());
             if (map.isEmpty()) {
-                continue; // What is put into it at once may find another table than in one that was cleared.
+                continue; // One that was given a capacity may have no table yet, and make another for what is put in at
+                // once.
             }
             long next = random.nextLong();
             use(map, new Random(next));

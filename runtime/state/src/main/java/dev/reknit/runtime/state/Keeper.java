@@ -202,6 +202,20 @@ public abstract class Keeper {
     }
 
     /**
+     * A hash table has another iteration order than its entries tell: a scope has had it grow, or a rollback has left it so.
+     *
+     * @param byRollback whether calls that are made again would not come to that order either
+     */
+    public static void reordered(Marked table, boolean byRollback) {
+        Keeper keeper = table.reknit$mark() < 0 ? of(table) : null;
+        if (keeper != null && UndoLog.ofThread().isIn(keeper)) {
+            keeper.toldOfOrder(table, byRollback);
+        } else if (keeper != null) {
+            written(table);
+        }
+    }
+
+    /**
      * Outside of scopes, code took something out of an object that cannot tell by itself when it is changed: an array, a date, an object that
      * is not woven.
      *
@@ -380,6 +394,9 @@ public abstract class Keeper {
     protected boolean handedOut(Marked holder, @Nullable Object part) {
         return false;
     }
+
+    /** As {@link #reordered}, in a call on the object that this keeper is for. */
+    protected void toldOfOrder(Marked table, boolean byRollback) {}
 
     /** A call on another object has failed, and taken back what it had written to those of this keeper. Called when its thread has no scope open any more; must not throw. */
     protected void takenBack() {}

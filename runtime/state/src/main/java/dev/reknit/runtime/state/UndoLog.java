@@ -221,7 +221,15 @@ public final class UndoLog extends EntryStack {
         WrittenValues to = log == null ? null : log.written;
         if (to != null) {
             to.given(key);
-            to.given(value);
+            to.mapped(key, value);
+        }
+    }
+
+    /** A map gets a value for a key that it has, or that is told of by itself. */
+    public static void mapped(@Nullable Object key, @Nullable Object value) {
+        UndoLog log = current();
+        if (log != null && log.written != null) {
+            log.written.mapped(key, value);
         }
     }
 

@@ -10,6 +10,9 @@ public interface WrittenValues {
     /** A collection gets an element, a key or a value; one that was copied has got it. */
     void given(@Nullable Object value);
 
+    /** A map gets a value for a key, which it may have already. */
+    void mapped(@Nullable Object key, @Nullable Object value);
+
     /**
      * Fields of a woven object were written.
      *

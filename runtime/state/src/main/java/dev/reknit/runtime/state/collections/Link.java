@@ -37,7 +37,7 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
         if (log != null) {
             chain.changing(this, log);
         }
-        chain.value(newValue);
+        chain.value(key, newValue);
         value = newValue;
         chain.told(key, log);
         return chain.out(old);

@@ -96,7 +96,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     void insert(K key, V value, @Nullable Link<K, V> successor) {
         UndoLog log = UndoLog.current();
         admit(key, log);
-        value(value);
+        value(key, value);
         Link<K, V> link = new Link<>(this, key, value);
         if (log != null && logs(log)) {
             ChainUndo.absent(this, key, log);
@@ -114,7 +114,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Gives an entry another value. */
     void set(Link<K, V> link, V value) {
-        value(value);
+        value(link.key, value);
         UndoLog log = log(link);
         link.value = value;
         told(link.key, log);

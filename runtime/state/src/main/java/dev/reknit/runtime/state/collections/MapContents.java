@@ -126,8 +126,8 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         return CopyRules.isStable(key) || BY_IDENTITY.get(key.getClass());
     }
 
-    final void noteValue(@Nullable Object value) {
-        UndoLog.given(value);
+    final void noteValue(@Nullable Object key, @Nullable Object value) {
+        UndoLog.mapped(key, value);
         lookAtValue(value);
     }
 
@@ -182,7 +182,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Sets the value of an entry object of the JDK's. */
     final V set(Map.Entry<K, V> entry, V value) {
-        noteValue(value);
+        noteValue(entry.getKey(), value);
         UndoLog log = UndoLog.current();
         if (log != null) {
             setting(entry, log);

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,11 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
 
     /** As {@link TableLength} has it. */
     private int table;
+
+    /** Whether a scope has had the table grow, and no rollback has left it too long since. */
+    private boolean grown;
+
+    private boolean anyAdded;
 
     MapLog() {
         growsAsUsual = true;
@@ -38,13 +45,51 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     }
 
     /** So many are about to be put in at once. */
-    final void expect(int others) {
-        table = TableLength.putAll(table, others);
+    final void expect(int others, @Nullable UndoLog log) {
+        tableIs(TableLength.putAll(table, others), log);
     }
 
     /** There are so many now. */
-    final void added(int now) {
-        table = TableLength.put(table, now);
+    final void added(int now, @Nullable UndoLog log) {
+        anyAdded = true;
+        tableIs(TableLength.put(table, now), log);
+    }
+
+    /** Whether a key was added since this was last asked. */
+    final boolean takeAdded() {
+        boolean any = anyAdded;
+        if (any) {
+            anyAdded = false;
+        }
+        return any;
+    }
+
+    private void tableIs(int length, @Nullable UndoLog log) {
+        if (length != table) {
+            if (log != null && TableLength.differs(table, length)) {
+                grown = true;
+                Keeper.reordered(owner(), false);
+            }
+            table = length;
+        }
+    }
+
+    /** A rollback removes an entry. The table stays as long as it has become. */
+    final void takeOut(@Nullable Object key) {
+        remove(key);
+        if (grown && (count() == 0 || TableLength.hasRoom(table / 2, count()))) {
+            grown = false;
+            Keeper.reordered(owner(), true);
+        }
+    }
+
+    /** A rollback puts an entry back. If it was removed, it comes behind the others of its bin. */
+    final void putBack(@Nullable K key, @Nullable V value) {
+        int before = count();
+        put(key, value);
+        if (count() > before && before > 0 && before < BinOrder.MOST_ENTRIES && !(owner() instanceof EnumMap)) {
+            Keeper.reordered(owner(), true);
+        }
     }
 
     /** Whether the table has become more than full, but has not grown: {@code computeIfAbsent} and its like leave that to the next one. */
@@ -60,7 +105,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
      */
     final void toldAdded(@Nullable Object key, int before, int now, @Nullable UndoLog log) {
         if (now > before) {
-            added(now);
+            added(now, log);
         }
         if (mayHaveGrown(before, now)) {
             allTold(log);
@@ -73,6 +118,9 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     final boolean mayHaveGrown(int before, int now) {
         return now > before && (!growsAsUsual || before <= 1 || 3 * Integer.highestOneBit((now - 1) / 3) >= before);
     }
+
+    /** How many entries there are. */
+    abstract int count();
 
     abstract boolean has(@Nullable Object key);
 

@@ -82,7 +82,7 @@ abstract class MapUndo extends CollectionUndo {
     private static final class Absent extends MapUndo {
         @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
-            map.remove(log.takeReference());
+            map.takeOut(log.takeReference());
         }
     }
 
@@ -91,7 +91,7 @@ abstract class MapUndo extends CollectionUndo {
         @Override
         <K, V> void undo(MapLog<K, V> map, UndoLog log) {
             K key = (K) log.takeReference();
-            map.put(key, (V) log.takeReference());
+            map.putBack(key, (V) log.takeReference());
         }
     }
 

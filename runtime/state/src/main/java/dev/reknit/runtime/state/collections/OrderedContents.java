@@ -99,8 +99,8 @@ abstract class OrderedContents<K> {
     }
 
     /** Before a value is put in, or after, but before it is handed out. */
-    final void value(@Nullable Object value) {
-        UndoLog.given(value);
+    final void value(@Nullable Object key, @Nullable Object value) {
+        UndoLog.mapped(key, value);
         if (!reaching && value != null && value.getClass() != harmless) {
             if (CopyRules.isCopied(value)) {
                 reaching = true;

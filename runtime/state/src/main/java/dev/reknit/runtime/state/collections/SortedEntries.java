@@ -86,7 +86,7 @@ final class SortedEntries<K, V> extends AbstractSet<Map.Entry<K, V>> implements 
 
         @Override
         public V setValue(V value) {
-            contents.value(value);
+            contents.value(entry.getKey(), value);
             UndoLog log = UndoLog.current();
             contents.changing(entry.getKey(), log);
             V old = entry.setValue(value);

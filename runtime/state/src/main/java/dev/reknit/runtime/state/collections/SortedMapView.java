@@ -35,7 +35,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V put(K key, V value) {
-        contents.value(value);
+        contents.value(key, value);
         UndoLog log = UndoLog.current();
         putting(key, log);
         V old = view.put(key, value);
@@ -45,7 +45,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
-        contents.value(value);
+        contents.value(key, value);
         UndoLog log = UndoLog.current();
         putting(key, log);
         V present = view.putIfAbsent(key, value);
@@ -88,7 +88,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
-        contents.value(value);
+        contents.value(key, value);
         UndoLog log = UndoLog.current();
         putting(key, log);
         reachOld(key);
@@ -116,7 +116,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
 
     private @Nullable V held(K key, @Nullable V result, @Nullable UndoLog log) {
         contents.told(key, log);
-        contents.value(result);
+        contents.value(key, result);
         return contents.out(result);
     }
 

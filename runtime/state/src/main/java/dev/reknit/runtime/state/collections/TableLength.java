@@ -88,15 +88,41 @@ public final class TableLength {
      */
     public static int expected(Object collection, int size) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
-            return expected(map.tableLength(), size);
+            return expected(map.table().tableLength(), size);
         } else if (collection instanceof TrackedHashSet<?> set) {
-            return expected(set.tableLength(), size);
+            return expected(set.table().tableLength(), size);
         } else if (collection instanceof ConcurrentHashMap) {
             return expected(put(0, size + 1), size); // It grows one sooner.
         }
         return collection.getClass() == HashMap.class || collection.getClass() == HashSet.class
                 ? expected(put(0, size), size)
                 : size;
+    }
+
+    /**
+     * Gives an empty collection the table of the one that a store {@linkplain #expected says} so many of. That of a map is made at once: {@code putAll} would
+     * choose another length for it.
+     */
+    public static void restore(Object collection, int expected) {
+        if (expected == 0) {
+            return;
+        }
+        int filling = most(powerFrom((int) Math.min(MOST, expected * 4L / 3 + 1)) / 2) + 1;
+        if (collection instanceof TrackedHashMap<?, ?> map && map.table().tableLength() != UNKNOWN) {
+            map.growFor(filling);
+        } else if (collection instanceof TrackedHashSet<?> set
+                && isTooShort(set.table().tableLength(), filling)) {
+            set.growFor(filling);
+        }
+    }
+
+    private static boolean isTooShort(int length, int size) {
+        return length != UNKNOWN && !hasRoom(length, size);
+    }
+
+    /** Whether a table has grown, or was made with another length than one key would have given it. */
+    static boolean differs(int before, int now) {
+        return made(now) != made(before);
     }
 
     private static int expected(int length, int size) {

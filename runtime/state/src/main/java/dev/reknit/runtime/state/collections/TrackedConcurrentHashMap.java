@@ -133,7 +133,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public boolean replace(K key, V expected, V value) {
         Objects.requireNonNull(value);
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         return exchange(key, Objects.requireNonNull(expected), value);
     }
 
@@ -166,7 +166,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     @Override
     public @Nullable V replace(K key, V value) {
         Objects.requireNonNull(value);
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         UndoLog log = UndoLog.current();
         if (log == null) {
             V old = super.replace(key, value);
@@ -263,7 +263,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     /** Before a computed value is put in, while the key is locked. */
     private @Nullable V computed(K key, @Nullable V now, @Nullable V next, @Nullable UndoLog log) {
-        entries.noteValue(next);
+        entries.noteValue(key, next);
         if (log != null && now != next) {
             changing(key, now, next, log);
         }
@@ -322,7 +322,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     @Override
     public KeySetView<K, V> keySet(V mappedValue) {
-        entries.noteValue(mappedValue);
+        entries.noteValue(null, mappedValue);
         // It will put keys in by itself.
         entries.noteKey(new Object[0]);
         UndoLog log = UndoLog.current();

@@ -42,7 +42,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
     /** As {@link EnumMap#EnumMap(EnumMap)}. */
     public TrackedEnumMap(EnumMap<K, ? extends V> from) {
         super(from);
-        super.values().forEach(entries::noteValue);
+        super.entrySet().forEach(each -> entries.noteValue(each.getKey(), each.getValue()));
     }
 
     /** As {@link EnumMap#EnumMap(Map)}. */
@@ -59,7 +59,7 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
 
     @Override
     public @Nullable V put(K key, V value) {
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.saveValue(key, log);
@@ -176,6 +176,11 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         @Override
         Marked owner() {
             return TrackedEnumMap.this;
+        }
+
+        @Override
+        int count() {
+            return size();
         }
 
         @Override

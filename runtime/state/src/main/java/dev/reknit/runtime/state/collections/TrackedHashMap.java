@@ -3,6 +3,7 @@ package dev.reknit.runtime.state.collections;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,7 +59,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     /** As {@link HashMap#HashMap(Map)}. */
     public TrackedHashMap(Map<? extends K, ? extends V> from) {
         entries = new Log();
-        entries.expect(from.size());
+        entries.expect(from.size(), null);
         super.putAll(new PutAllSource<>(entries, from));
     }
 
@@ -100,10 +101,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public void putAll(Map<? extends K, ? extends V> from) {
         UndoLog log = UndoLog.current();
         int before = size();
-        entries.expect(from.size());
+        entries.expect(from.size(), log);
         super.putAll(PutAllSource.logged(entries, from, log));
         if (size() > before) {
-            entries.added(size());
+            entries.added(size(), log);
         }
         if (entries.mayHaveGrown(before, size())) {
             entries.allTold(log);
@@ -160,7 +161,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public boolean replace(K key, V expected, V value) {
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
@@ -170,7 +171,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
 
     @Override
     public @Nullable V replace(K key, V value) {
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         UndoLog log = UndoLog.current();
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
@@ -203,7 +204,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         V value = super.computeIfAbsent(key, mapping);
         growAfter(key, before);
         entries.toldAdded(key, before, size(), log);
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         return entries.out(value);
     }
 
@@ -215,7 +216,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (value != null || size() != before) {
             entries.told(key, log);
         }
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         return value;
     }
 
@@ -227,7 +228,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         V value = super.compute(key, log == null ? remapping : saving(remapping, key, log));
         growAfter(key, before);
         entries.toldAdded(key, before, size(), log);
-        entries.noteValue(value);
+        entries.noteValue(key, value);
         return value;
     }
 
@@ -242,7 +243,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         V merged = super.merge(key, value, log == null ? remapping : saving(remapping, key, log));
         growAfter(key, before);
         entries.toldAdded(key, before, size(), log);
-        entries.noteValue(merged);
+        entries.noteValue(key, merged);
         return merged;
     }
 
@@ -280,7 +281,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         try {
             super.replaceAll((key, value) -> {
                 V replaced = function.apply(key, value);
-                entries.noteValue(replaced);
+                entries.noteValue(key, replaced);
                 return replaced;
             });
         } finally {
@@ -323,8 +324,28 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         return new HashMap<>(this);
     }
 
-    int tableLength() {
-        return entries.tableLength();
+    MapLog<K, V> table() {
+        return entries;
+    }
+
+    /** Has the table of an empty map grow as if so many were put in: {@code putAll} makes room for as many as it is told of. */
+    @SuppressWarnings("NullAway") // The entry is gone before anybody sees it.
+    void growFor(int many) {
+        entries.expect(many, null);
+        super.putAll(new AbstractMap<>() {
+            @Override
+            public int size() {
+                return many;
+            }
+
+            @Override
+            public Set<Map.Entry<K, V>> entrySet() {
+                return Set.of();
+            }
+        });
+        super.put(null, null);
+        super.remove(null);
+        entries.added(many, null);
     }
 
     // ---- the mark
@@ -357,6 +378,11 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         @Override
         Marked owner() {
             return TrackedHashMap.this;
+        }
+
+        @Override
+        int count() {
+            return size();
         }
 
         @Override

@@ -134,8 +134,18 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         return new HashSet<>(this);
     }
 
-    int tableLength() {
-        return entries.tableLength();
+    MapLog<E, ?> table() {
+        return entries;
+    }
+
+    /** Has the table of an empty set grow as if so many were put in. */
+    @SuppressWarnings("unchecked") // They are gone before anybody sees them.
+    void growFor(int many) {
+        for (int i = 0; i < many; i++) {
+            super.add((E) Integer.valueOf(i));
+        }
+        super.clear();
+        entries.added(many, null);
     }
 
     // ---- the mark
@@ -165,6 +175,11 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         @Override
         Marked owner() {
             return TrackedHashSet.this;
+        }
+
+        @Override
+        int count() {
+            return size();
         }
 
         @Override

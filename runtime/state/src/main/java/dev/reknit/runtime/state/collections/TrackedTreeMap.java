@@ -67,7 +67,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         ordered();
         for (Map.Entry<K, V> each : super.entrySet()) {
             contents.putting(each.getKey(), null);
-            contents.value(each.getValue());
+            contents.value(each.getKey(), each.getValue());
         }
     }
 
@@ -98,7 +98,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public @Nullable V put(K key, V value) {
-        contents.value(value);
+        contents.value(key, value);
         UndoLog log = UndoLog.current();
         contents.putting(key, log);
         V old = super.put(key, value);
@@ -108,7 +108,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
-        contents.value(value);
+        contents.value(key, value);
         UndoLog log = UndoLog.current();
         contents.putting(key, log);
         V present = super.putIfAbsent(key, value);
@@ -140,7 +140,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
-        contents.value(newValue);
+        contents.value(key, newValue);
         UndoLog log = UndoLog.current();
         contents.changing(key, log);
         boolean replaced = super.replace(key, oldValue, newValue);
@@ -152,7 +152,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     @Override
     public @Nullable V replace(K key, V value) {
-        contents.value(value);
+        contents.value(key, value);
         UndoLog log = UndoLog.current();
         contents.changing(key, log);
         V old = super.replace(key, value);
@@ -176,7 +176,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         }
         V value = super.computeIfAbsent(key, function);
         contents.told(key, log);
-        return held(value);
+        return held(key, value);
     }
 
     @Override
@@ -189,7 +189,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         if (value != null || size() != before) {
             contents.told(key, log);
         }
-        return held(value);
+        return held(key, value);
     }
 
     @Override
@@ -199,14 +199,14 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         contents.putting(key, log);
         V value = super.compute(key, handing(function));
         contents.told(key, log);
-        return held(value);
+        return held(key, value);
     }
 
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         Objects.requireNonNull(value);
-        contents.value(value);
+        contents.value(key, value);
         UndoLog log = UndoLog.current();
         contents.putting(key, log);
         V merged = super.merge(
@@ -214,7 +214,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
                 value,
                 contents.isReaching() ? (old, given) -> function.apply(contents.out(old), given) : function);
         contents.told(key, log);
-        return held(merged);
+        return held(key, merged);
     }
 
     private BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> handing(
@@ -222,8 +222,8 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         return contents.isReaching() ? (key, old) -> function.apply(key, contents.out(old)) : function;
     }
 
-    private @Nullable V held(@Nullable V result) {
-        contents.value(result);
+    private @Nullable V held(K key, @Nullable V result) {
+        contents.value(key, result);
         return contents.out(result);
     }
 
