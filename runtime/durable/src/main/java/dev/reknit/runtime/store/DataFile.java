@@ -25,6 +25,11 @@ public interface DataFile extends AutoCloseable {
      */
     void force() throws IOException;
 
+    /** The same. If some microseconds are left to do when the disk has answered, {@code ending} is run before them; they may still fail. */
+    default void force(Runnable ending) throws IOException {
+        force();
+    }
+
     /** Cuts off what is behind {@code size} bytes; nothing happens to a file that is shorter. */
     void truncate(long size) throws IOException;
 

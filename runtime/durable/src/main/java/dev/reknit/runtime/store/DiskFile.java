@@ -57,8 +57,14 @@ final class DiskFile implements DataFile {
     /** The time of the last change is not forced, since that would cost a second write. */
     @Override
     public void force() throws IOException {
+        force(() -> {});
+    }
+
+    @Override
+    public void force(Runnable ending) throws IOException {
         IoThread.run(() -> {
             channel.force(false);
+            ending.run();
             afterForce.run();
         });
     }

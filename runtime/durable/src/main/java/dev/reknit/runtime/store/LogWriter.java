@@ -26,6 +26,8 @@ final class LogWriter implements Runnable {
     /** That of who opened the log. */
     private final Environment environment = Environment.current();
 
+    private final Runnable rousing = this::rouse;
+
     private Segment segment;
     private @Nullable CompletableFuture<DataFile> prepared;
     private long written;
@@ -110,8 +112,12 @@ final class LogWriter implements Runnable {
 
     private void force() throws IOException {
         long began = System.nanoTime();
-        segment.force();
+        segment.force(rousing);
         forceNanos = System.nanoTime() - began;
+    }
+
+    private void rouse() {
+        waiters.soonUpTo(written);
     }
 
     private void acknowledge() {

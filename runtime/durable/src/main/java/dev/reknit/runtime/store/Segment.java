@@ -46,8 +46,8 @@ final class Segment implements AutoCloseable {
         end += length;
     }
 
-    void force() throws IOException {
-        file.force();
+    void force(Runnable ending) throws IOException {
+        file.force(ending);
     }
 
     @Override

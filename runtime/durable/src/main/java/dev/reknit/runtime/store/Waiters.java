@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
  * both are volatile, so one of the two sees the other.
  */
 final class Waiters {
+    /** How often a thread that was woken ahead looks before it parks again: for some 10 µs. */
+    private static final int LOOKS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 300;
+
     private final AtomicReference<@Nullable Waiter> newest = new AtomicReference<>();
     private volatile long safe;
+    private volatile long soon;
     private volatile boolean ended;
 
     private static final class Waiter {
@@ -44,6 +48,9 @@ final class Waiters {
             while (safe < sequence && !ended) {
                 LockSupport.park(this);
                 interrupted |= Thread.interrupted();
+                for (int i = 0; i < LOOKS && safe < sequence && soon >= sequence; i++) {
+                    Thread.onSpinWait();
+                }
             }
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -56,6 +63,15 @@ final class Waiters {
         do {
             waiter.older = newest.get();
         } while (!newest.compareAndSet(waiter.older, waiter));
+    }
+
+    /** Records are about to be safe. A thread takes longer to wake than that, so one that waits alone is woken ahead. */
+    void soonUpTo(long sequence) {
+        Waiter waiter = newest.get();
+        if (LOOKS > 0 && waiter != null && waiter.older == null && waiter.sequence <= sequence) {
+            soon = sequence;
+            LockSupport.unpark(waiter.thread);
+        }
     }
 
     /** Wakes those whose record is safe now. */
