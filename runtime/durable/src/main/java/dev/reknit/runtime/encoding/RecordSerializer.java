@@ -101,6 +101,7 @@ final class RecordSerializer extends Serializer {
         constructor.setAccessible(true);
         return MethodHandles.lookup()
                 .unreflectConstructor(constructor)
+                .asFixedArity()
                 .asSpreader(Object[].class, types.length)
                 .asType(MethodType.methodType(Object.class, Object[].class));
     }

@@ -216,6 +216,26 @@ class RecordConstructorsTest {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent")
+    record Message(String text, Object... arguments) {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Tags(String... names) {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Scores(int... points) {}
+
+    @Test
+    void variableArity_getsItsArrayAsItWas() {
+        List<Object> records = List.of(new Message("hello", "ann", 5), new Tags("a", "b"), new Tags(), new Scores(7));
+        try (World ignored = new World(disk)) {
+            new Holder().all.addAll(records);
+        }
+        try (World ignored = new World(disk)) {
+            assertThat(new Holder().all).usingRecursiveComparison().isEqualTo(records);
+        }
+    }
+
     @Test
     void deepTree() {
         try (World ignored = new World(disk)) {
