@@ -164,7 +164,7 @@ final class JournaledCheck implements Check {
                 boolean overridden = type != subject.type()
                         && !each.has(Opcodes.ACC_PRIVATE)
                         && each.name().equals(method.name())
-                        && each.descriptor().equals(method.descriptor());
+                        && (each.descriptor().equals(method.descriptor()) || isBridged(subject, type, each));
                 if (!overridden && entry.equals(entry(each))) {
                     problems.error(
                             subject,
@@ -178,6 +178,16 @@ final class JournaledCheck implements Check {
                 }
             }
         }
+    }
+
+    /** Whether a class below one overrides its method with other types, as those of a generic method are. */
+    private static boolean isBridged(Subject subject, ClassModel owner, MethodModel method) {
+        return subject.hierarchy().classes().stream()
+                .takeWhile(each -> each != owner)
+                .flatMap(each -> each.methods().stream())
+                .anyMatch(each -> each.has(Opcodes.ACC_BRIDGE)
+                        && each.name().equals(method.name())
+                        && each.descriptor().equals(method.descriptor()));
     }
 
     private static String entry(MethodModel method) {

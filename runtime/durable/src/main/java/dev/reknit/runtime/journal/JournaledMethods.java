@@ -9,8 +9,11 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The journaled methods of a class, those that it inherits among them. Not changed once it is in use. */
@@ -30,10 +33,17 @@ public final class JournaledMethods {
     public static JournaledMethods of(MethodHandles.Lookup lookup) {
         JournaledMethods found = new JournaledMethods();
         Map<String, Integer> overrides = new HashMap<>();
+        Set<String> bridged = new HashSet<>();
         for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
             for (Method method : sorted(each)) {
-                found.add(method, overrides, lookup);
+                int below = overrides.merge(signature(method), 1, Integer::sum) - 1;
+                int overridden = Modifier.isPrivate(method.getModifiers()) ? 0 : below;
+                found.add(method, overridden, bridged.contains(signature(method)), lookup);
             }
+            Stream.of(each.getDeclaredMethods())
+                    .filter(Method::isBridge)
+                    .map(JournaledMethods::signature)
+                    .forEach(bridged::add);
         }
         return found;
     }
@@ -70,11 +80,18 @@ public final class JournaledMethods {
                         .toMethodDescriptorString();
     }
 
-    /** Adds one of the class or a superclass; {@code overrides} counts those of each signature that came before it. */
-    private void add(Method method, Map<String, Integer> overrides, MethodHandles.Lookup lookup) {
-        int below = overrides.merge(signature(method), 1, Integer::sum) - 1;
-        int overridden = Modifier.isPrivate(method.getModifiers()) ? 0 : below;
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, overridden, handle(method, lookup), false);
+    /**
+     * Adds one of the class or a superclass.
+     *
+     * @param overridden by how many journaled methods with the same types
+     * @param bridged whether it may be by some with other types, as a generic method is
+     */
+    private void add(Method method, int overridden, boolean bridged, MethodHandles.Lookup lookup) {
+        MethodHandle call = handle(method, lookup);
+        JournaledMethod made = JournaledMethod.of(methods.size(), method, overridden, call, false);
+        for (int more = 1; bridged && byEntry.containsKey(made.entry()); more++) {
+            made = JournaledMethod.of(methods.size(), method, overridden + more, call, false);
+        }
         JournaledMethod other = byEntry.putIfAbsent(made.entry(), made);
         if (other != null) {
             throw new IllegalStateException("@Journaled methods " + other + " and " + made + " are both " + made.entry()

@@ -7,8 +7,11 @@ import dev.reknit.Journaled;
 import dev.reknit.Retry;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -109,6 +112,49 @@ class OverriddenCallsTest {
         try (World world = new World(disk)) {
             assertThat(new WithTax().cents()).isEqualTo(call.right);
             assertThat(world.events(RecoveryEvent.Diverged.class)).isEmpty();
+        }
+    }
+
+    @Checkpointed(name = "register")
+    static class Register<E> {
+        private final List<E> entries = new ArrayList<>();
+
+        @Journaled
+        Object enter(E entry) {
+            entries.add(entry);
+            return entry;
+        }
+
+        List<E> entries() {
+            return entries;
+        }
+    }
+
+    static final class Names extends Register<String> {
+        @Override
+        @Journaled
+        String enter(String name) {
+            return (String) super.enter(name.trim());
+        }
+
+        void enterAsItIs(String name) {
+            super.enter(name);
+        }
+    }
+
+    @Test
+    void overrideWithOtherTypes_needsNoNameOfItsOwn() {
+        SimulatedDisk disk = new SimulatedDisk();
+        World before = new World(disk);
+        Names names = new Names();
+        Register<String> register = names;
+        names.enter(" ann ");
+        register.enter(" bob ");
+        names.enterAsItIs(" eve ");
+        before.crash(disk, NOTHING_UNSAFE_KEPT);
+
+        try (World ignored = new World(disk)) {
+            assertThat(new Names().entries()).containsExactly("ann", "bob", " eve ");
         }
     }
 }
