@@ -375,8 +375,9 @@ final class DurableStore implements Viewed {
     /** An object was changed after the last checkpoints. The first is told. */
     void tellLate(DurableObject durable) {
         if (isFirst("late changes")) {
-            notice(durable + " was changed after " + durable.ending()
-                    + ", and that is not saved, nor is what comes later; let callers come to their end first");
+            notice(durable
+                    + ", or a part that it had, was changed after its end, and that is not saved there, nor is what comes"
+                    + " later; let callers come to their end first. Its end: " + durable.ending());
         }
     }
 

@@ -171,22 +171,22 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         if (!told.add(object)) {
             unknown = true;
         }
-        tell();
+        tell(object);
     }
 
     @Override
     public boolean written(Object collection, @Nullable Object key) {
         boolean noted = told.add(collection, key);
         if (noted) {
-            tell();
+            tell(collection);
         }
         return noted;
     }
 
     @Override
-    public void reordered(Object hashTable, boolean byRollback) {
+    public void reordered(Object hashTable) {
         changed.changed(hashTable);
-        reordered |= byRollback;
+        reordered = true;
     }
 
     @Override
@@ -216,9 +216,13 @@ final class UnsavedState implements ChangedObjects, ObjectTable.Listener {
         return logged;
     }
 
-    private void tell() {
+    /** A part that has moved to another object is no concern of one that has ended. */
+    private void tell(Object part) {
         drift.strayed();
-        durable.changedOutside();
+        if (durable.state() != DurableObject.State.CLOSED
+                || Keeper.sharing(part).isEmpty()) {
+            durable.changedOutside();
+        }
     }
 
     /** Something was taken back that a call had changed within calls on other objects. Called by any thread. */

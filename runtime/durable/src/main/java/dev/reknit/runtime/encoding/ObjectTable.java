@@ -79,7 +79,7 @@ public final class ObjectTable extends Numbers {
         default void handedOut(Object part) {}
 
         /** As {@link Keeper#reordered}. Called with the lock of the graph held. */
-        default void reordered(Object table, boolean byRollback) {}
+        default void reordered(Object table) {}
 
         /** A call on another object has taken back what it had written, and is over; may wait. */
         default void takenBackByAnother() {}
@@ -140,8 +140,8 @@ public final class ObjectTable extends Numbers {
         }
 
         @Override
-        protected void toldOfOrder(Marked table, boolean byRollback) {
-            listener.reordered(table, byRollback);
+        protected void toldOfOrder(Marked table) {
+            listener.reordered(table);
         }
 
         @Override

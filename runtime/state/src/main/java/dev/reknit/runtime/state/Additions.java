@@ -116,10 +116,10 @@ public final class Additions {
             if (had == null || had.isEmpty()) {
                 to.given(key);
                 if (isMap) {
-                    to.given(now.value(at));
+                    to.mapped(key, now.value(at));
                 }
             } else if (had.remove(had.size() - 1) != now.value(at)) {
-                to.given(now.value(at));
+                to.mapped(key, now.value(at));
             }
         }
     }

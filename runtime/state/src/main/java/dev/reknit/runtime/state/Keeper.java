@@ -202,16 +202,13 @@ public abstract class Keeper {
     }
 
     /**
-     * A hash table has another iteration order than its entries tell: a scope has had it grow, or a rollback has left it so.
-     *
-     * @param byRollback whether calls that are made again would not come to that order either
+     * A rollback has left a hash table in another iteration order, to which the calls that stand do not lead. The keeper of one that is foreign to the call is
+     * {@linkplain #takingBack told of the change} anyway.
      */
-    public static void reordered(Marked table, boolean byRollback) {
-        Keeper keeper = table.reknit$mark() < 0 ? of(table) : null;
+    public static void reordered(Marked table) {
+        Keeper keeper = of(table);
         if (keeper != null && UndoLog.ofThread().isIn(keeper)) {
-            keeper.toldOfOrder(table, byRollback);
-        } else if (keeper != null) {
-            written(table);
+            keeper.toldOfOrder(table);
         }
     }
 
@@ -396,7 +393,7 @@ public abstract class Keeper {
     }
 
     /** As {@link #reordered}, in a call on the object that this keeper is for. */
-    protected void toldOfOrder(Marked table, boolean byRollback) {}
+    protected void toldOfOrder(Marked table) {}
 
     /** A call on another object has failed, and taken back what it had written to those of this keeper. Called when its thread has no scope open any more; must not throw. */
     protected void takenBack() {}

@@ -18,7 +18,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     /** As {@link TableLength} has it. */
     private int table;
 
-    /** Whether a scope has had the table grow, and no rollback has left it too long since. */
+    /** Whether the table has grown, and no rollback has left it too long since. */
     private boolean grown;
 
     private boolean anyAdded;
@@ -45,14 +45,14 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
     }
 
     /** So many are about to be put in at once. */
-    final void expect(int others, @Nullable UndoLog log) {
-        tableIs(TableLength.putAll(table, others), log);
+    final void expect(int others) {
+        tableIs(TableLength.putAll(table, others));
     }
 
     /** There are so many now. */
-    final void added(int now, @Nullable UndoLog log) {
+    final void added(int now) {
         anyAdded = true;
-        tableIs(TableLength.put(table, now), log);
+        tableIs(TableLength.put(table, now));
     }
 
     /** Whether a key was added since this was last asked. */
@@ -64,22 +64,17 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         return any;
     }
 
-    private void tableIs(int length, @Nullable UndoLog log) {
-        if (length != table) {
-            if (log != null && TableLength.differs(table, length)) {
-                grown = true;
-                Keeper.reordered(owner(), false);
-            }
-            table = length;
-        }
+    private void tableIs(int length) {
+        grown |= TableLength.differs(table, length);
+        table = length;
     }
 
     /** A rollback removes an entry. The table stays as long as it has become. */
     final void takeOut(@Nullable Object key) {
         remove(key);
-        if (grown && (count() == 0 || TableLength.hasRoom(table / 2, count()))) {
+        if (grown && count() <= BinOrder.MOST_ENTRIES && (count() == 0 || TableLength.hasRoom(table / 2, count()))) {
             grown = false;
-            Keeper.reordered(owner(), true);
+            Keeper.reordered(owner());
         }
     }
 
@@ -88,7 +83,8 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
         int before = count();
         put(key, value);
         if (count() > before && before > 0 && before < BinOrder.MOST_ENTRIES && !(owner() instanceof EnumMap)) {
-            Keeper.reordered(owner(), true);
+            anyAdded = true;
+            Keeper.reordered(owner());
         }
     }
 
@@ -105,7 +101,7 @@ abstract class MapLog<K extends @Nullable Object, V extends @Nullable Object> ex
      */
     final void toldAdded(@Nullable Object key, int before, int now, @Nullable UndoLog log) {
         if (now > before) {
-            added(now, log);
+            added(now);
         }
         if (mayHaveGrown(before, now)) {
             allTold(log);

@@ -59,7 +59,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     /** As {@link HashMap#HashMap(Map)}. */
     public TrackedHashMap(Map<? extends K, ? extends V> from) {
         entries = new Log();
-        entries.expect(from.size(), null);
+        entries.expect(from.size());
         super.putAll(new PutAllSource<>(entries, from));
     }
 
@@ -101,10 +101,10 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     public void putAll(Map<? extends K, ? extends V> from) {
         UndoLog log = UndoLog.current();
         int before = size();
-        entries.expect(from.size(), log);
+        entries.expect(from.size());
         super.putAll(PutAllSource.logged(entries, from, log));
         if (size() > before) {
-            entries.added(size(), log);
+            entries.added(size());
         }
         if (entries.mayHaveGrown(before, size())) {
             entries.allTold(log);
@@ -331,7 +331,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     /** Has the table of an empty map grow as if so many were put in: {@code putAll} makes room for as many as it is told of. */
     @SuppressWarnings("NullAway") // The entry is gone before anybody sees it.
     void growFor(int many) {
-        entries.expect(many, null);
+        entries.expect(many);
         super.putAll(new AbstractMap<>() {
             @Override
             public int size() {
@@ -345,7 +345,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         });
         super.put(null, null);
         super.remove(null);
-        entries.added(many, null);
+        entries.added(many);
     }
 
     // ---- the mark

@@ -145,7 +145,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
             super.add((E) Integer.valueOf(i));
         }
         super.clear();
-        entries.added(many, null);
+        entries.added(many);
     }
 
     // ---- the mark
