@@ -30,8 +30,7 @@ class IterationOrderTest {
             Map<Integer, Integer> read = (Map<Integer, Integer>) Saved.copy(map);
             assertSameOrder(seed, read.keySet(), map.keySet());
             if (map.isEmpty()) {
-                continue; // One that was given a capacity may have no table yet, and make another for what is put in at
-                // once.
+                continue; // One with a capacity may have no table yet, and putAll may choose another.
             }
             long next = random.nextLong();
             use(map, new Random(next));
