@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.ElementsSerializer.Basis;
+import dev.reknit.runtime.state.collections.TableLength;
 import dev.reknit.runtime.state.collections.TrackedArrayDeque;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import dev.reknit.runtime.state.collections.TrackedConcurrentHashMap;
@@ -53,7 +54,7 @@ final class BuiltIns {
         set(
                 java.util.HashSet.class,
                 TrackedHashSet.class,
-                size -> size == 0 ? new TrackedHashSet<>() : new TrackedHashSet<>(capacity(size)));
+                size -> size == 0 ? new TrackedHashSet<>() : new TrackedHashSet<>(TableLength.capacity(size)));
         set(
                 java.util.concurrent.CopyOnWriteArraySet.class,
                 TrackedCopyOnWriteArraySet.class,
@@ -61,12 +62,12 @@ final class BuiltIns {
         map(
                 java.util.HashMap.class,
                 TrackedHashMap.class,
-                size -> size == 0 ? new TrackedHashMap<>() : new TrackedHashMap<>(capacity(size)));
+                size -> size == 0 ? new TrackedHashMap<>() : new TrackedHashMap<>(TableLength.capacity(size)));
         map(
                 java.util.concurrent.ConcurrentHashMap.class,
                 TrackedConcurrentHashMap.class,
                 TrackedConcurrentHashMap::new);
-        map(java.util.Hashtable.class, null, size -> new java.util.Hashtable<>(capacity(size)));
+        map(java.util.Hashtable.class, null, size -> new java.util.Hashtable<>(TableLength.capacity(size)));
         map(java.util.IdentityHashMap.class, null, java.util.IdentityHashMap::new);
     }
 
@@ -102,11 +103,6 @@ final class BuiltIns {
     }
 
     private BuiltIns() {}
-
-    /** That of a hash table for so many, as stores have it: 0 for one that nothing was put into. So nothing is moved while it is filled. */
-    static int capacity(int size) {
-        return (int) Math.min(1 << 30, size * 4L / 3 + 1);
-    }
 
     private static void list(Class<?> type, @Nullable Class<?> tracked, IntFunction<Collection<?>> make) {
         add(type, tracked, ElementsSerializer.of(type.getName(), Basis.sized(make), false));

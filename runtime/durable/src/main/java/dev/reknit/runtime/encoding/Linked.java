@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.ElementsSerializer.Basis;
+import dev.reknit.runtime.state.collections.TableLength;
 import dev.reknit.runtime.state.collections.TrackedLinkedHashMap;
 import dev.reknit.runtime.state.collections.TrackedLinkedHashSet;
 import java.lang.invoke.MethodHandle;
@@ -33,7 +34,7 @@ final class Linked {
                                         "=byAccess Z",
                                         (it, to) -> to.putBoolean(isByAccess(it)),
                                         (from, size) -> (Map<?, ?>)
-                                                make(map, BuiltIns.capacity(size), 0.75f, from.takeBoolean())))
+                                                make(map, TableLength.capacity(size), 0.75f, from.takeBoolean())))
                         .apply(map.type().returnType()));
         MethodHandle set = newest(TrackedLinkedHashSet.class, int.class);
         add(
@@ -41,7 +42,8 @@ final class Linked {
                 TrackedLinkedHashSet.class,
                 ElementsSerializer.of(
                                 LinkedHashSet.class.getName(),
-                                Basis.<Collection<?>>sized(size -> (Collection<?>) make(set, BuiltIns.capacity(size))),
+                                Basis.<Collection<?>>sized(
+                                        size -> (Collection<?>) make(set, TableLength.capacity(size))),
                                 true)
                         .apply(set.type().returnType()));
     }

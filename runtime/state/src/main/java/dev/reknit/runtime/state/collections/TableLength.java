@@ -99,6 +99,11 @@ public final class TableLength {
                 : size;
     }
 
+    /** The initial capacity of a hash table that a store {@linkplain #expected says} so many of. Nothing is moved while it is filled. */
+    public static int capacity(int expected) {
+        return (int) Math.min(MOST, expected * 4L / 3 + 1);
+    }
+
     /**
      * Gives an empty collection the table of the one that a store {@linkplain #expected says} so many of. That of a map is made at once: {@code putAll} would
      * choose another length for it.
@@ -107,7 +112,7 @@ public final class TableLength {
         if (expected == 0) {
             return;
         }
-        int filling = most(powerFrom((int) Math.min(MOST, expected * 4L / 3 + 1)) / 2) + 1;
+        int filling = most(powerFrom(capacity(expected)) / 2) + 1;
         if (collection instanceof TrackedHashMap<?, ?> map && map.table().tableLength() != UNKNOWN) {
             map.growFor(filling);
         } else if (collection instanceof TrackedHashSet<?> set

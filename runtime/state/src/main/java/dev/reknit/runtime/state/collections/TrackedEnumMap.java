@@ -170,17 +170,12 @@ public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object>
         Log() {}
 
         Log(Log from) {
-            super(from, size());
+            super(from);
         }
 
         @Override
         Marked owner() {
             return TrackedEnumMap.this;
-        }
-
-        @Override
-        int count() {
-            return size();
         }
 
         @Override

@@ -324,7 +324,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         return new HashMap<>(this);
     }
 
-    MapLog<K, V> table() {
+    HashTableLog<K, V> table() {
         return entries;
     }
 
@@ -361,7 +361,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     }
 
     /** With the operations of {@link HashMap}. */
-    private final class Log extends MapLog<K, V> {
+    private final class Log extends HashTableLog<K, V> {
         /** Is in no map. */
         private static final Object MARK = new Object();
 

@@ -134,7 +134,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         return new HashSet<>(this);
     }
 
-    MapLog<E, ?> table() {
+    HashTableLog<E, ?> table() {
         return entries;
     }
 
@@ -161,7 +161,7 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
     }
 
     /** With the operations of {@link HashSet}. */
-    private final class Log extends MapLog<E, @Nullable Object> {
+    private final class Log extends HashTableLog<E, @Nullable Object> {
         Log() {}
 
         Log(int capacity, float load) {
