@@ -4,6 +4,7 @@ import dev.reknit.Journaled;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.Optional;
@@ -161,11 +162,7 @@ final class JournaledCheck implements Check {
                 if (type == subject.type() && each == method) {
                     break;
                 }
-                boolean overridden = type != subject.type()
-                        && !each.has(Opcodes.ACC_PRIVATE)
-                        && each.name().equals(method.name())
-                        && (each.descriptor().equals(method.descriptor()) || isBridged(subject, type, each));
-                if (!overridden && entry.equals(entry(each))) {
+                if (entry.equals(entry(each)) && !overrides(subject, type, each)) {
                     problems.error(
                             subject,
                             "name",
@@ -180,14 +177,13 @@ final class JournaledCheck implements Check {
         }
     }
 
-    /** Whether a class below one overrides its method with other types, as those of a generic method are. */
-    private static boolean isBridged(Subject subject, ClassModel owner, MethodModel method) {
-        return subject.hierarchy().classes().stream()
-                .takeWhile(each -> each != owner)
-                .flatMap(each -> each.methods().stream())
-                .anyMatch(each -> each.has(Opcodes.ACC_BRIDGE)
-                        && each.name().equals(method.name())
-                        && each.descriptor().equals(method.descriptor()));
+    /** The bridge for a generic method may be in any class between the two. */
+    private static boolean overrides(Subject subject, ClassModel owner, MethodModel above) {
+        return !above.has(Opcodes.ACC_PRIVATE)
+                && subject.hierarchy().classes().stream()
+                        .takeWhile(each -> each != owner)
+                        .anyMatch(each ->
+                                new Declarations(each, subject.index()).isImplementedBy(above, subject.guarded()));
     }
 
     private static String entry(MethodModel method) {

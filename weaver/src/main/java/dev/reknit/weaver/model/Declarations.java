@@ -156,8 +156,11 @@ public final class Declarations {
         return descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
     }
 
-    /** A method with other types is implemented by way of a bridge, which the compiler adds and which calls it. */
-    private boolean isImplementedBy(MethodModel above, MethodModel method) {
+    /**
+     * Whether a method of this class implements or overrides one of a supertype. One with other types does so by way of a bridge, which the compiler
+     * adds and which calls it.
+     */
+    public boolean isImplementedBy(MethodModel above, MethodModel method) {
         if (!above.name().equals(method.name())) {
             return false;
         }

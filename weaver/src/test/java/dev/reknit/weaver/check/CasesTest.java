@@ -186,7 +186,7 @@ class CasesTest {
             if (covered && !method.isStatic()) {
                 uses = uses(type.annotations());
             }
-            if (!uses.isEmpty()) {
+            if (!uses.isEmpty() && !method.has(Opcodes.ACC_BRIDGE)) {
                 List<String> expected = new ArrayList<>(covered ? ofClass : List.of());
                 expected.addAll(expected(method.annotation(EXPECT)));
                 into.add(new Case(

@@ -392,6 +392,36 @@ final class JournaledCases {
     }
 
     @Checkpointed
+    static class Hidden<T> {
+        @Journaled
+        public void add(int one) {}
+
+        @Journaled
+        public void take(T one) {}
+    }
+
+    /** The compiler gives it a bridge for each public method that it inherits. */
+    @Checkpointed
+    public static class Shown extends Hidden<String> {
+        @Journaled
+        @Expect(
+                "error: @Journaled.name = \"add\": is also the name of JournaledCases$Hidden.add(int) in the journal, with the same"
+                        + " version; give one of them another name")
+        public void add(String one) {}
+
+        @Journaled
+        @Override
+        public void take(String one) {}
+    }
+
+    @Checkpointed
+    public static class BelowShown extends Shown {
+        @Journaled
+        @Override
+        public void take(String one) {}
+    }
+
+    @Checkpointed
     static class WithHelpers {
         private static final Random DICE = new Random();
 
