@@ -116,6 +116,13 @@ for store in StoreLag StoreReplay StoreReplaySlow StoreReplayCold StoreSnapshot 
             -foe true -prof gc "${options[@]}" -rf json -rff "$results/$store.json"
     fi
 done
+# The disk's speed changes from minute to minute, so the contenders take turns; the table has the median of all rounds.
+if [ -n "$(selected StoreSnapshotBenchmark || true)" ]; then
+    for round in 1 2 3 4 5; do
+        "${java[@]}" org.openjdk.jmh.Main "\.StoreSnapshotBenchmark\.write" -p entries=1000000 -f 1 \
+            -foe true "${options[@]}" -rf json -rff "$results/StoreSnapshot-$round.json"
+    done
+fi
 if [ -n "$(selected StoreTransferBenchmark || true)" ]; then
     "${java[@]}" dev.reknit.benchmarks.store.TransferBenchmark "$results/StoreTransfer.json" 1000
 fi

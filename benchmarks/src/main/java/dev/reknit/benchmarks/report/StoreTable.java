@@ -1,15 +1,16 @@
 package dev.reknit.benchmarks.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What it costs to keep something in files: the results of JMH, a row per case. */
+/** What it costs to keep something in files: the results of JMH, a row per case. Several runs of one case make one figure. */
 final class StoreTable {
-    private final SortedMap<StoreCase, Map<String, Figure>> cases = new TreeMap<>(StoreCase.ORDER);
+    private final SortedMap<StoreCase, Map<String, List<JsonNode>>> cases = new TreeMap<>(StoreCase.ORDER);
 
     /**
      * A picture of what something costs at all sizes.
@@ -22,7 +23,8 @@ final class StoreTable {
     void add(JsonNode result, Java java) {
         java.contender(contender(result.at("/params/by").asText()))
                 .ifPresent(by -> cases.computeIfAbsent(StoreCase.of(result), any -> new LinkedHashMap<>())
-                        .put(by, Figure.of(result)));
+                        .computeIfAbsent(by, any -> new ArrayList<>())
+                        .add(result));
     }
 
     boolean isEmpty() {
@@ -31,10 +33,12 @@ final class StoreTable {
 
     String markdown() {
         Grid grid = new Grid("by hand");
-        cases.forEach((measured, figures) -> {
+        cases.forEach((measured, contenders) -> {
             if (!measured.isOnlyDrawn()) {
-                figures.forEach((by, figure) -> grid.put(
-                        measured.title(), by, measured.isRate() ? Markdown.rate(figure) : Markdown.time(figure)));
+                contenders.forEach((by, runs) -> {
+                    Figure figure = Figure.of(runs);
+                    grid.put(measured.title(), by, measured.isRate() ? Markdown.rate(figure) : Markdown.time(figure));
+                });
             }
         });
         return grid.markdown("what");
@@ -58,10 +62,10 @@ final class StoreTable {
 
     private Map<String, SortedMap<Integer, Double>> lines(String benchmark, String method) {
         Map<String, SortedMap<Integer, Double>> lines = new LinkedHashMap<>();
-        cases.forEach((measured, figures) -> {
+        cases.forEach((measured, contenders) -> {
             if (measured.benchmark().equals(benchmark) && measured.method().equals(method)) {
-                figures.forEach((by, figure) ->
-                        lines.computeIfAbsent(by, any -> new TreeMap<>()).put(measured.entries(), figure.nanos()));
+                contenders.forEach((by, runs) -> lines.computeIfAbsent(by, any -> new TreeMap<>())
+                        .put(measured.entries(), Figure.of(runs).nanos()));
             }
         });
         return lines;

@@ -74,6 +74,17 @@ class ReportTest {
     }
 
     @Test
+    void roundsOfOneCase_giveTheirMedian() throws Exception {
+        Path page = reportOn(
+                STORE_PAGE,
+                result("StoreSnapshotBenchmark.write", "Reknit", 1_000_000, 0, 110_000_000),
+                result("StoreSnapshotBenchmark.write", "Reknit", 1_000_000, 0, 112_000_000),
+                result("StoreSnapshotBenchmark.write", "Reknit", 1_000_000, 0, 120_000_000));
+
+        assertThat(Files.readString(page)).contains("written and forced | 112 ms |");
+    }
+
+    @Test
     void resultsOfAnotherJava_areAColumnOfOurs() throws Exception {
         Path newer = Files.createDirectories(directory.resolve("results/25"));
         Files.writeString(
