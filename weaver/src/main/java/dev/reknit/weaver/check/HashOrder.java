@@ -1,18 +1,32 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Warns of a journaled method that may go through a hash table whose order is another in the next process. No data flow is followed: the method
- * iterates, it uses a set or map whose keys have no hash of their own, and a constructor makes a hash table.
+ * iterates, it uses a set or map whose keys have no hash of their own, and a constructor makes a hash table. Fields that only get new
+ * collections of other kinds do not count.
  */
 final class HashOrder {
     private static final Set<String> TABLES = Set.of("java/util/HashMap", "java/util/HashSet");
+    private static final Set<String> ORDERED = Set.of(
+            "java/util/EnumMap",
+            "java/util/EnumSet",
+            "java/util/LinkedHashMap",
+            "java/util/LinkedHashSet",
+            "java/util/TreeMap",
+            "java/util/TreeSet");
     private static final Set<String> TYPES =
             Set.of("java/util/Map", "java/util/Set", "java/util/HashMap", "java/util/HashSet");
     private static final Set<String> ITERATIONS = Set.of("iterator", "stream", "forEach", "toArray", "values");
@@ -26,6 +40,9 @@ final class HashOrder {
                 fields.add(field.name());
             }
         });
+        if (!fields.isEmpty()) {
+            fields.removeAll(ordered(subject));
+        }
         if (!fields.isEmpty() && calls(subject, TYPES, ITERATIONS) && makesTable(subject)) {
             problems.warning(
                     subject,
@@ -50,6 +67,42 @@ final class HashOrder {
                 && new Hierarchy(type, subject.index())
                         .methods("hashCode").stream()
                                 .allMatch(each -> each.owner().startsWith("java/lang/"));
+    }
+
+    private static Set<String> ordered(Subject subject) {
+        Map<String, Boolean> ordered = new HashMap<>();
+        CodeUses.read(subject.index(), subject.type().name(), member -> new Assignments(ordered));
+        ordered.values().removeIf(is -> !is);
+        return ordered.keySet();
+    }
+
+    /** Finds for each field whether all that it gets is a collection that was just made, and has an order of its own. */
+    private static final class Assignments extends MethodVisitor {
+        private final Map<String, Boolean> ordered;
+        private boolean made;
+
+        Assignments(Map<String, Boolean> ordered) {
+            super(OpenedClassReader.ASM_API);
+            this.ordered = ordered;
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            made = ORDERED.contains(owner);
+        }
+
+        @Override
+        public void visitVarInsn(int opcode, int variable) {
+            made = false;
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            if (opcode == Opcodes.PUTFIELD) {
+                ordered.merge(name, made, Boolean::logicalAnd);
+            }
+            made = false;
+        }
     }
 
     private static boolean makesTable(Subject subject) {

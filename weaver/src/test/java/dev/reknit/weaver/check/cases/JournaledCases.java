@@ -14,7 +14,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -205,6 +208,9 @@ final class JournaledCases {
     static class Lottery {
         private final Map<Player, String> players = new HashMap<>();
         private final Map<Prize, String> prizes = new HashMap<>();
+        private final Map<Prize, String> ranked = new EnumMap<>(Prize.class);
+        private final Set<Prize> left = EnumSet.allOf(Prize.class);
+        private final Set<Player> waiting = new LinkedHashSet<>();
         private final Map<Lot, String> lots = new HashMap<>();
         private String drawn = "";
 
@@ -230,6 +236,11 @@ final class JournaledCases {
                         + " has another order when the call is run again; use a LinkedHashMap, LinkedHashSet or EnumMap")
         void drawPrize() {
             prizes.forEach((prize, text) -> drawn = text);
+        }
+
+        @Journaled
+        void drawInOrder() {
+            drawn = ranked.get(left.iterator().next()) + waiting.iterator().next();
         }
 
         @Journaled
