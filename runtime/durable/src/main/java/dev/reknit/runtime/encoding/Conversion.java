@@ -25,12 +25,17 @@ final class Conversion {
         return BOXES.getOrDefault(type, type.charAt(0));
     }
 
+    /** Whether both are primitive types, and the second holds all values of the first. */
+    static boolean isWider(char from, char to) {
+        return WIDER.getOrDefault(from, "").indexOf(to) >= 0;
+    }
+
     /** Throws if a field's values may not fit. Whether an object fits is seen when it is there. */
     static void check(String owner, Shape.Field now, Shape.Field then) {
         char from = letter(then.type());
         char to = letter(now.type());
         boolean wider = WIDER.containsKey(from) && WIDER.containsKey(to)
-                ? WIDER.getOrDefault(from, "").indexOf(to) >= 0
+                ? isWider(from, to)
                 : !WIDER.containsKey(to) && (!WIDER.containsKey(from) || isGeneral(now.type()));
         if (!wider) {
             throw new StateReadException(

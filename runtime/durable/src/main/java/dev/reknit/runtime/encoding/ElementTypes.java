@@ -1,9 +1,5 @@
 package dev.reknit.runtime.encoding;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,17 +11,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types that a field declares for the elements of its collection, and for those of collections in it. The collection that was saved may have been
+ * The types that a field or parameter declares for the elements of its collection, and for those of collections in it. The collection that was saved may have been
  * declared with others: numbers are made wider as those of fields are, all else is refused.
  */
 final class ElementTypes {
-    private static final Type[] NONE = {};
-
-    private final Field field;
+    private final Variable variable;
     private boolean converted;
 
-    ElementTypes(Field field) {
-        this.field = field;
+    ElementTypes(Variable variable) {
+        this.variable = variable;
     }
 
     /** Whether a declared type is one of those whose type arguments are looked at. */
@@ -36,10 +30,12 @@ final class ElementTypes {
                 || type == AtomicReference.class;
     }
 
-    /** Gives what the field is to hold: the same, unless that had other elements and cannot be changed. */
+    /** Gives what is to be in the place of a value: the same, unless it is another number, or had other elements and cannot be changed. */
     @Nullable
-    Object convert(@Nullable Object value) {
-        return contents(field.getGenericType(), value);
+    Object convert(ResolvedType declared, @Nullable Object value) {
+        return value == null || declared.raw().isInstance(value)
+                ? contents(declared, value)
+                : widened(declared.raw(), value);
     }
 
     /** Whether there was anything to convert. */
@@ -47,50 +43,46 @@ final class ElementTypes {
         return converted;
     }
 
-    static StateReadException unchangeable(Field field) {
-        return new StateReadException("The elements of " + field
-                + " had another type when they were saved, and are in something that cannot"
-                + " be changed. Give the field the type that it had.");
+    static StateReadException unchangeable(Variable variable) {
+        return new StateReadException("The elements of " + variable.name()
+                + " had another type when they were saved, and are in something that cannot be changed. "
+                + variable.cure());
     }
 
     @SuppressWarnings("unchecked") // What it may hold is found out here.
-    private @Nullable Object contents(Type declared, @Nullable Object value) {
-        Type[] arguments = declared instanceof ParameterizedType type ? type.getActualTypeArguments() : NONE;
+    private @Nullable Object contents(ResolvedType declared, @Nullable Object value) {
+        List<ResolvedType> arguments = declared.arguments();
         try {
-            if (value instanceof Map<?, ?> map && arguments.length == 2) {
-                return entries(arguments[0], arguments[1], (Map<@Nullable Object, @Nullable Object>) map);
-            } else if (value instanceof Collection<?> all && arguments.length == 1) {
-                return elements(arguments[0], (Collection<@Nullable Object>) all);
-            } else if (value instanceof Optional<?> optional && arguments.length == 1) {
-                Object now = element(arguments[0], optional.orElse(null));
+            if (value instanceof Map<?, ?> map && arguments.size() == 2) {
+                return entries(arguments.get(0), arguments.get(1), (Map<@Nullable Object, @Nullable Object>) map);
+            } else if (value instanceof Collection<?> all && arguments.size() == 1) {
+                return elements(arguments.get(0), (Collection<@Nullable Object>) all);
+            } else if (value instanceof Optional<?> optional && arguments.size() == 1) {
+                Object now = convert(arguments.get(0), optional.orElse(null));
                 return now == optional.orElse(null) ? value : Optional.ofNullable(now);
-            } else if (value instanceof AtomicReference<?> holder && arguments.length == 1) {
+            } else if (value instanceof AtomicReference<?> holder && arguments.size() == 1) {
                 Object before = holder.get();
                 boolean unused = ((AtomicReference<@Nullable Object>) holder)
-                        .compareAndSet(before, element(arguments[0], before));
+                        .compareAndSet(before, convert(arguments.get(0), before));
             }
             return value;
         } catch (UnsupportedOperationException view) {
-            throw unchangeable(field);
+            throw unchangeable(variable);
         }
     }
 
-    private @Nullable Object element(Type declared, @Nullable Object value) {
-        return isOther(declared, value) ? converted(declared, value) : contents(declared, value);
-    }
-
-    private Object entries(Type key, Type value, Map<@Nullable Object, @Nullable Object> map) {
+    private Object entries(ResolvedType key, ResolvedType value, Map<@Nullable Object, @Nullable Object> map) {
         boolean other = false;
         for (Map.Entry<@Nullable Object, @Nullable Object> each : map.entrySet()) {
-            other |= element(key, each.getKey()) != each.getKey() || element(value, each.getValue()) != each.getValue();
+            other |= convert(key, each.getKey()) != each.getKey() || convert(value, each.getValue()) != each.getValue();
         }
         if (!other) {
             return map;
         }
         List<@Nullable Object> now = new ArrayList<>();
         map.forEach((one, another) -> {
-            now.add(element(key, one));
-            now.add(element(value, another));
+            now.add(convert(key, one));
+            now.add(convert(value, another));
         });
         Map<@Nullable Object, @Nullable Object> into = isFixed(map) ? new HashMap<>() : map;
         into.clear();
@@ -100,16 +92,16 @@ final class ElementTypes {
         return into == map ? map : Map.copyOf(into);
     }
 
-    private Object elements(Type declared, Collection<@Nullable Object> all) {
+    private Object elements(ResolvedType declared, Collection<@Nullable Object> all) {
         boolean other = false;
         for (Object each : all) {
-            other |= element(declared, each) != each;
+            other |= convert(declared, each) != each;
         }
         if (!other) {
             return all;
         }
         List<@Nullable Object> now = new ArrayList<>();
-        all.forEach(each -> now.add(element(declared, each)));
+        all.forEach(each -> now.add(convert(declared, each)));
         if (isFixed(all)) {
             return all instanceof Set ? Set.copyOf(now) : now.stream().toList();
         }
@@ -124,37 +116,14 @@ final class ElementTypes {
                         serializer.descriptor().name());
     }
 
-    private static boolean isOther(Type declared, @Nullable Object value) {
-        Class<?> type = raw(declared);
-        return value != null && type != null && !type.isInstance(value);
-    }
-
-    /** Null for what may be anything. */
-    private static @Nullable Class<?> raw(Type declared) {
-        if (declared instanceof Class<?> type) {
-            return type;
+    private @Nullable Object widened(Class<?> type, Object value) {
+        char letter = Conversion.letter(type.descriptorString());
+        if (!Conversion.isWider(Conversion.letter(value.getClass().descriptorString()), letter)) {
+            throw new StateReadException(
+                    "The saved state has a " + value.getClass().getName() + " in " + variable.name() + ", which is for "
+                            + type.getName() + " now. " + variable.cure());
         }
-        if (declared instanceof ParameterizedType type) {
-            return raw(type.getRawType());
-        }
-        return declared instanceof WildcardType type ? raw(type.getUpperBounds()[0]) : null;
-    }
-
-    private @Nullable Object converted(Type declared, @Nullable Object value) {
-        Class<?> type = raw(declared);
-        if (value == null || type == null || type.isInstance(value)) {
-            return value;
-        }
-        Shape.Field now = new Shape.Field(field.getName(), type.descriptorString(), false);
-        Shape.Field then = new Shape.Field(field.getName(), value.getClass().descriptorString(), false);
-        char letter = Conversion.letter(now.type());
-        if (letter == 'L' || Conversion.letter(then.type()) == 'L') {
-            throw new StateReadException("The saved state has a "
-                    + value.getClass().getName() + " in the collection of " + field + ", which is for "
-                    + type.getName() + " now. Give the field the type that it had, and the new one another name.");
-        }
-        Conversion.check(field.getDeclaringClass().getName(), now, then);
         converted = true;
-        return Conversion.to(letter, value, now);
+        return Conversion.to(letter, value, new Shape.Field(variable.name(), type.descriptorString(), false));
     }
 }

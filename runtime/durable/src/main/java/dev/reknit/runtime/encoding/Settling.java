@@ -10,6 +10,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +26,19 @@ public final class Settling {
         }
     };
 
-    private final List<Field> collections = new ArrayList<>();
-    private final List<TypeArguments> generic;
+    private record Declared(Field field, Variable variable, ResolvedType type) {
+        Declared(Field field, ResolvedType type) {
+            this(field, Variable.of(field), type);
+        }
+    }
+
+    private final List<Declared> collections = new ArrayList<>();
+    private final List<Declared> generic = new ArrayList<>();
     private final List<Field> numbers = new ArrayList<>();
     private final List<Method> methods = new ArrayList<>();
 
     private Settling(Class<?> type) {
-        generic = TypeArguments.of(type);
+        TypeArguments.of(type).forEach((field, resolved) -> generic.add(new Declared(field, resolved)));
         for (Class<?> each = type; hasSavedFields(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
@@ -43,7 +50,7 @@ public final class Settling {
                         && field.getGenericType() instanceof ParameterizedType
                         && ElementTypes.hasElements(field.getType())) {
                     field.setAccessible(true);
-                    collections.add(field);
+                    collections.add(new Declared(field, ResolvedType.of(field.getGenericType(), Map.of())));
                 }
             }
             for (Method method : each.getDeclaredMethods()) {
@@ -113,17 +120,17 @@ public final class Settling {
     boolean convert(Object object, boolean constructed) {
         boolean converted = false;
         try {
-            for (Field each : collections) {
-                ElementTypes types = new ElementTypes(each);
-                Object before = each.get(object);
-                Object now = types.convert(before);
+            for (Declared each : collections) {
+                ElementTypes types = new ElementTypes(each.variable());
+                Object before = each.field().get(object);
+                Object now = types.convert(each.type(), before);
                 if (now != before) {
-                    replace(each, object, now, constructed);
+                    replace(each.field(), object, now, constructed);
                 }
                 converted |= types.hasConverted();
             }
-            for (TypeArguments each : generic) {
-                each.check(object);
+            for (Declared each : generic) {
+                TypeArguments.check(each.variable(), each.type(), each.field().get(object));
             }
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
@@ -134,7 +141,7 @@ public final class Settling {
     private static void replace(Field field, Object holder, @Nullable Object value, boolean constructed)
             throws IllegalAccessException {
         if (holder instanceof Record || (constructed && Modifier.isFinal(field.getModifiers()))) {
-            throw ElementTypes.unchangeable(field);
+            throw ElementTypes.unchangeable(Variable.of(field));
         }
         field.set(holder, value);
     }

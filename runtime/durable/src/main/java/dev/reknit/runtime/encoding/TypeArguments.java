@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,30 +48,28 @@ final class TypeArguments {
 
     private record Declared(ResolvedType type, Object value) {}
 
-    private final Field field;
-    private final ResolvedType declared;
+    private final Variable variable;
 
-    private TypeArguments(Field field, ResolvedType declared) {
-        this.field = field;
-        this.declared = declared;
+    private TypeArguments(Variable variable) {
+        this.variable = variable;
     }
 
-    /** One for each field of a class that needs it. */
-    static List<TypeArguments> of(Class<?> type) {
+    /** The fields of a class that need it, with their types. */
+    static Map<Field, ResolvedType> of(Class<?> type) {
         List<Field> fields = GENERIC.get(type);
         if (fields.isEmpty()) {
-            return List.of();
+            return Map.of();
         }
         Map<Type, ResolvedType> bound = ResolvedType.of(type, Map.of()).variablesOf(type);
-        List<TypeArguments> checks = new ArrayList<>();
+        Map<Field, ResolvedType> checked = new LinkedHashMap<>();
         for (Field each : fields) {
             ResolvedType resolved = ResolvedType.of(each.getGenericType(), bound);
             boolean isInherited = !resolved.equals(ResolvedType.of(each.getGenericType(), Map.of()));
             if (hasFinalArgument(resolved, isInherited)) {
-                checks.add(new TypeArguments(each, resolved));
+                checked.put(each, resolved);
             }
         }
-        return checks;
+        return checked;
     }
 
     /** Whether there is something to tell by; what is not within a class of the application, {@link ElementTypes} has seen. */
@@ -90,16 +89,21 @@ final class TypeArguments {
     }
 
     /**
-     * Looks at what the field of an object has.
+     * Looks at what a field or parameter has.
      *
      * @throws StateReadException if that is of other types
      */
-    void check(Object holder) throws IllegalAccessException {
+    static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
+        TypeArguments check = new TypeArguments(variable);
         Queue<Declared> ahead = new ArrayDeque<>();
-        add(declared, field.get(holder), ahead);
-        for (int left = MOST_OBJECTS; left > 0 && !ahead.isEmpty(); left--) {
-            Declared next = ahead.remove();
-            addParts(next.type(), next.value(), ahead);
+        check.add(declared, value, ahead);
+        try {
+            for (int left = MOST_OBJECTS; left > 0 && !ahead.isEmpty(); left--) {
+                Declared next = ahead.remove();
+                check.addParts(next.type(), next.value(), ahead);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
         }
     }
 
@@ -110,9 +114,9 @@ final class TypeArguments {
         if (!type.raw().isInstance(value)) {
             if (isFinalOfPlatform(type.raw()) && isFinalOfPlatform(value.getClass())) {
                 throw new StateReadException(
-                        "The saved state has a " + value.getClass().getName() + " within " + field.toGenericString()
+                        "The saved state has a " + value.getClass().getName() + " within " + variable.name()
                                 + ", where there is to be a " + type.raw().getName()
-                                + " now. Give the field the type that it had, and the new one another name.");
+                                + " now. " + variable.cure());
             }
         } else if (!type.arguments().isEmpty()) {
             ahead.add(new Declared(type, value));

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.journal;
 
 import dev.reknit.runtime.encoding.CallShape;
+import dev.reknit.runtime.encoding.ParameterTypes;
 import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,29 +15,36 @@ import org.jspecify.annotations.Nullable;
  * @param entry the name and version that entries have
  * @param stored the parameters that they have
  * @param today those of the method, by the names that they have in entries
+ * @param generic their type arguments
  * @param lost the names of those in entries that the method has not, neither by name nor by place
  */
 record EntryInvoker(
-        @Nullable JournaledMethod method, String entry, CallShape stored, CallShape today, List<String> lost) {
+        @Nullable JournaledMethod method,
+        String entry,
+        CallShape stored,
+        CallShape today,
+        ParameterTypes generic,
+        List<String> lost) {
     static EntryInvoker of(DeclaredMethod declared, JournaledMethods methods) {
         String entry = "\"" + declared.name() + "\" version " + declared.version();
         JournaledMethod method = methods.find(entry);
         List<String> before = declared.parameters();
         CallShape stored = CallShape.of(entry, before, types(declared.descriptor()));
         if (method == null) {
-            return new EntryInvoker(null, entry, stored, stored, List.of());
+            return new EntryInvoker(null, entry, stored, stored, ParameterTypes.NONE, List.of());
         }
         List<String> names = names(method);
         List<String> types = types(method.descriptor());
+        ParameterTypes generic = ParameterTypes.of(method.method(), methods.type());
         if (hasNames(before) && names.containsAll(before)) {
-            return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), List.of());
+            return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), generic, List.of());
         }
         if (names.size() == before.size()) {
-            return new EntryInvoker(method, entry, stored, CallShape.of(entry, before, types), List.of());
+            return new EntryInvoker(method, entry, stored, CallShape.of(entry, before, types), generic, List.of());
         }
         List<String> lost = new ArrayList<>(before);
         lost.removeAll(names);
-        return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), lost);
+        return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), generic, lost);
     }
 
     /** What is called, for messages. */

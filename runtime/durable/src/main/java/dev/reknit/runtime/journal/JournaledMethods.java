@@ -18,11 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The journaled methods of a class, those that it inherits among them. Not changed once it is in use. */
 public final class JournaledMethods {
+    private final Class<?> type;
     private final List<JournaledMethod> methods = new ArrayList<>();
     private final Map<String, JournaledMethod> byEntry = new HashMap<>();
     private final Map<Method, JournaledMethod> byMethod = new HashMap<>();
 
-    private JournaledMethods() {}
+    private JournaledMethods(Class<?> type) {
+        this.type = type;
+    }
 
     /**
      * Finds them.
@@ -31,7 +34,7 @@ public final class JournaledMethods {
      * @throws IllegalStateException if two methods have one name and version, or one cannot be called
      */
     public static JournaledMethods of(MethodHandles.Lookup lookup) {
-        JournaledMethods found = new JournaledMethods();
+        JournaledMethods found = new JournaledMethods(lookup.lookupClass());
         Map<String, Integer> overrides = new HashMap<>();
         Set<String> bridged = new HashSet<>();
         for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
@@ -132,6 +135,11 @@ public final class JournaledMethods {
         } catch (NoSuchMethodException none) {
             return method;
         }
+    }
+
+    /** The class that has them. */
+    Class<?> type() {
+        return type;
     }
 
     /** All, by their numbers. */

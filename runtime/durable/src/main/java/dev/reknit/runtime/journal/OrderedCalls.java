@@ -210,6 +210,7 @@ public final class OrderedCalls {
                             in.readUTF(), Locale.forLanguageTag(in.readUTF()), Locale.forLanguageTag(in.readUTF())));
             JournaledMethod method = Replay.method(0, invoker);
             @Nullable Object[] arguments = arguments(call, from, invoker);
+            widen(arguments, invoker);
             given.accept(arguments);
             RecordedInputs inputs = new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, region);
             return run(self, method, arguments, inputs);
@@ -241,6 +242,15 @@ public final class OrderedCalls {
             lastClasses.forget();
             throw new ReplayException(
                     0, invoker.entry(), "its arguments cannot be read: " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    /** Refuses nothing: a call is ordered before it is known to return, so one unchecked cast of a caller would stop every process. */
+    private static void widen(@Nullable Object[] arguments, EntryInvoker invoker) {
+        try {
+            invoker.generic().convert(arguments, List.of());
+        } catch (StateReadException ofOtherTypes) {
+            return; // The body gets them as they were given.
         }
     }
 

@@ -210,7 +210,9 @@ final class Replay implements RecordReader {
         }
         data.get(bytes, 0, length);
         try {
-            return arguments.arguments(bytes, 0, length, runner.stored(), runner.today(), known);
+            @Nullable Object[] values = arguments.arguments(bytes, 0, length, runner.stored(), runner.today(), known);
+            runner.generic().convert(values, known.values());
+            return values;
         } catch (StateReadException unreadable) {
             throw new ReplayException(
                     position, runner.entry(), "its arguments cannot be read: " + unreadable.getMessage(), unreadable);

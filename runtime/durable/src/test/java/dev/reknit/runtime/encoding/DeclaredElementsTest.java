@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,13 +26,19 @@ class DeclaredElementsTest {
     }
 
     private static boolean convert(String field, Object collection) throws NoSuchFieldException {
-        ElementTypes types = new ElementTypes(Fields.class.getDeclaredField(field));
-        assertThat(types.convert(collection)).isSameAs(collection);
+        Field declared = Fields.class.getDeclaredField(field);
+        ElementTypes types = new ElementTypes(Variable.of(declared));
+        assertThat(types.convert(typeOf(declared), collection)).isSameAs(collection);
         return types.hasConverted();
     }
 
     private static @Nullable Object replaced(String field, Object value) throws NoSuchFieldException {
-        return new ElementTypes(Fields.class.getDeclaredField(field)).convert(value);
+        Field declared = Fields.class.getDeclaredField(field);
+        return new ElementTypes(Variable.of(declared)).convert(typeOf(declared), value);
+    }
+
+    private static ResolvedType typeOf(Field field) {
+        return ResolvedType.of(field.getGenericType(), Map.of());
     }
 
     private record Line(List<Long> ids) {}
@@ -73,10 +80,10 @@ class DeclaredElementsTest {
     void whatDoesNotFit_isRefused() {
         assertThatThrownBy(() -> convert("narrower", new HashMap<>(Map.of(7L, "a"))))
                 .isInstanceOf(StateReadException.class)
-                .hasMessageContaining("narrower is java.lang.Integer and was java.lang.Long");
+                .hasMessageContainingAll("has a java.lang.Long in", "narrower, which is for java.lang.Integer now");
         assertThatThrownBy(() -> convert("other", new ArrayList<>(List.of(1))))
                 .isInstanceOf(StateReadException.class)
-                .hasMessageContaining("has a java.lang.Integer in the collection of");
+                .hasMessageContainingAll("has a java.lang.Integer in", "other, which is for java.lang.String now");
         assertThatThrownBy(() -> convert("wider", Collections.unmodifiableMap(new HashMap<>(Map.of(7, List.of())))))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContaining("cannot be changed");

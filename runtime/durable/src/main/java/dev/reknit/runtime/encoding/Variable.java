@@ -1,0 +1,23 @@
+package dev.reknit.runtime.encoding;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Parameter;
+
+/**
+ * A field or a parameter, for the message that its value was saved with other type arguments.
+ *
+ * @param cure a sentence
+ */
+record Variable(String name, String cure) {
+    static Variable of(Field field) {
+        return new Variable(
+                field.toGenericString(), "Give the field the type that it had, and the new one another name.");
+    }
+
+    static Variable of(Parameter parameter) {
+        return new Variable(
+                "the parameter " + parameter.getParameterizedType().getTypeName() + ' ' + parameter.getName(),
+                "Keep the method as it was for its old entries, with @Journaled(name = ...) if it needs another name in Java, and give the"
+                        + " new one the next version.");
+    }
+}
