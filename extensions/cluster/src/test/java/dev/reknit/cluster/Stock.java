@@ -11,6 +11,9 @@ public interface Stock {
     /** Takes something away; throws an {@link IllegalStateException} if there is too little. */
     int take(String article, int amount);
 
+    /** Adds several amounts at once; how much there is then. */
+    int putAll(String article, List<Long> amounts);
+
     /** How much there is. */
     int left(String article);
 

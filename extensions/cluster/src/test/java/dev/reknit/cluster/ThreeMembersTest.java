@@ -106,6 +106,17 @@ class ThreeMembersTest {
     }
 
     @Test
+    @SuppressWarnings("unchecked")
+    void uncheckedCastOfAnArgument_stopsNoMember(TestInfo test) throws Exception {
+        List<Stock> all = inventory(test);
+        Stock here = all.get(0);
+        assertThat(here.putAll("bolt", List.of(1L, 2L))).isEqualTo(3);
+        assertThatThrownBy(() -> here.putAll("bolt", (List<Long>) (List<?>) List.of("one")))
+                .isInstanceOf(ClassCastException.class);
+        assertThat(all).extracting(each -> each.put("bolt", 1)).containsExactly(4, 5, 6);
+    }
+
+    @Test
     void callsAtTheSameTime_shareEntries_andEachHasItsOwnOutcome(TestInfo test) throws Exception {
         List<Stock> all = inventory(test);
         List<Integer> sums = new CopyOnWriteArrayList<>();

@@ -46,6 +46,12 @@ public class Inventory implements Stock {
 
     @Override
     @Journaled
+    public int putAll(String article, List<Long> amounts) {
+        return put(article, amounts.stream().mapToInt(Long::intValue).sum());
+    }
+
+    @Override
+    @Journaled
     public int take(String article, int amount) {
         changes++;
         int left = stock.merge(article, -amount, Integer::sum);

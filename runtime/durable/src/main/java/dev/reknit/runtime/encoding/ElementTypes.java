@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The types that a field or parameter declares for the elements of its collection, and for those of collections in it. The collection that was saved may have been
+ * The types that a field or parameter declares for the elements of its collection, and for those of collections in it. What was saved may have been
  * declared with others: numbers are made wider as those of fields are, all else is refused.
  */
 final class ElementTypes {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding;
 
+import java.lang.reflect.MalformedParameterizedTypeException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
@@ -7,22 +8,26 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The generic types of a method's parameters. The log has only their erasures, so arguments that were read are held against them, as the values of fields
- * are. Safe for use by several threads.
+ * The generic types of a method's parameters. Arguments that were written for others are held against them, as the values of fields are. Safe for use by several threads.
  */
 public final class ParameterTypes {
     /** Those of a method that has no generic parameter. */
-    public static final ParameterTypes NONE = new ParameterTypes(List.of());
+    public static final ParameterTypes NONE = new ParameterTypes(List.of(), true);
 
     private record Generic(int place, Variable variable, ResolvedType type) {}
 
     private final List<Generic> generic;
 
-    private ParameterTypes(List<Generic> generic) {
+    /** Whether what cannot be converted is refused; else it is left as it is. */
+    private final boolean refuses;
+
+    private ParameterTypes(List<Generic> generic, boolean refuses) {
         this.generic = generic;
+        this.refuses = refuses;
     }
 
     /** Those of a method as it is in a class that has or inherits it. */
@@ -38,10 +43,23 @@ public final class ParameterTypes {
                     generic.add(new Generic(i, Variable.of(parameters[i]), ResolvedType.of(declared, bound)));
                 }
             }
-        } catch (TypeNotPresentException missing) {
+        } catch (TypeNotPresentException | MalformedParameterizedTypeException | LinkageError missing) {
             return NONE; // A method works without the classes that only its type arguments name.
         }
-        return new ParameterTypes(List.copyOf(generic));
+        return new ParameterTypes(List.copyOf(generic), true);
+    }
+
+    /** What the log says of them; empty if there are none. */
+    public String text() {
+        return generic.stream().map(each -> each.type().text() + ';').collect(Collectors.joining());
+    }
+
+    /**
+     * Those that the arguments of calls are held against which were written with some {@link #text}. None if that is the same: after an unchecked cast, a
+     * call gets again what it got. Where the log says nothing, that cannot be told from a change, so numbers are widened and nothing is refused.
+     */
+    public ParameterTypes since(String written) {
+        return written.equals(text()) ? NONE : new ParameterTypes(generic, !written.isEmpty());
     }
 
     /**
@@ -55,10 +73,21 @@ public final class ParameterTypes {
             Generic each = generic.get(i);
             Object given = arguments[each.place()];
             if (given != null && !isAmong(given, parts)) {
-                Object now = new ElementTypes(each.variable()).convert(each.type(), given);
-                TypeArguments.check(each.variable(), each.type(), now);
-                arguments[each.place()] = now;
+                arguments[each.place()] = convert(each, given);
             }
+        }
+    }
+
+    private @Nullable Object convert(Generic parameter, Object given) {
+        try {
+            Object now = new ElementTypes(parameter.variable()).convert(parameter.type(), given);
+            TypeArguments.check(parameter.variable(), parameter.type(), now);
+            return now;
+        } catch (StateReadException ofOtherTypes) {
+            if (refuses) {
+                throw ofOtherTypes;
+            }
+            return given;
         }
     }
 

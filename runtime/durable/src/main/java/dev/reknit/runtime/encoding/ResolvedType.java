@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * A declared type whose variables are replaced by what they stand for.
@@ -35,6 +36,13 @@ record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
             return of(wildcard.getUpperBounds()[0], bound);
         }
         return bound.getOrDefault(type, ANY);
+    }
+
+    /** Such as {@code java.util.List<java.lang.Long>}. */
+    String text() {
+        return arguments.isEmpty()
+                ? raw.getName()
+                : arguments.stream().map(ResolvedType::text).collect(Collectors.joining(",", raw.getName() + '<', ">"));
     }
 
     /** What the variables of a subtype and of its superclasses stand for in an object that is declared with this type. */

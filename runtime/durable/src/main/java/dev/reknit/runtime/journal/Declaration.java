@@ -31,10 +31,20 @@ public record Declaration(
     /**
      * A method as entries behind the declaration have it.
      *
-     * @param descriptor of its parameters, and void
+     * @param signature its {@link #descriptor}, and behind that the generic types of its parameters
      * @param parameters their names
      */
-    public record DeclaredMethod(String name, int version, String descriptor, List<String> parameters) {}
+    public record DeclaredMethod(String name, int version, String signature, List<String> parameters) {
+        /** Of its parameters and {@code void}, as in class files. */
+        public String descriptor() {
+            return signature.substring(0, signature.indexOf(')') + 2);
+        }
+
+        /** As {@link dev.reknit.runtime.encoding.ParameterTypes#text}. */
+        String generic() {
+            return signature.substring(descriptor().length());
+        }
+    }
 
     static Declaration of(
             long object,
@@ -49,7 +59,7 @@ public record Declaration(
             for (var parameter : each.method().getParameters()) {
                 parameters.add(parameter.getName());
             }
-            declared.add(new DeclaredMethod(each.name(), each.version(), each.descriptor(), parameters));
+            declared.add(new DeclaredMethod(each.name(), each.version(), each.signature(), parameters));
         }
         return new Declaration(object, isAnew, name, key, declared, region);
     }
@@ -70,7 +80,7 @@ public record Declaration(
         for (DeclaredMethod each : methods) {
             putText(to, each.name);
             to.putInt(each.version);
-            putText(to, each.descriptor);
+            putText(to, each.signature);
             to.putInt(each.parameters.size());
             each.parameters.forEach(parameter -> putText(to, parameter));
         }
@@ -91,12 +101,12 @@ public record Declaration(
         for (int left = from.getInt(); left > 0; left--) {
             String method = text(from);
             int version = from.getInt();
-            String descriptor = text(from);
+            String signature = text(from);
             List<String> parameters = new ArrayList<>();
             for (int more = from.getInt(); more > 0; more--) {
                 parameters.add(text(from));
             }
-            methods.add(new DeclaredMethod(method, version, descriptor, parameters));
+            methods.add(new DeclaredMethod(method, version, signature, parameters));
         }
         Region region = (flags & HAS_REGION) == 0
                 ? null

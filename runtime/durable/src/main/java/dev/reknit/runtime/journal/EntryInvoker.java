@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param entry the name and version that entries have
  * @param stored the parameters that they have
  * @param today those of the method, by the names that they have in entries
- * @param generic their type arguments
+ * @param generic what their arguments are held against
  * @param lost the names of those in entries that the method has not, neither by name nor by place
  */
 record EntryInvoker(
@@ -35,7 +35,7 @@ record EntryInvoker(
         }
         List<String> names = names(method);
         List<String> types = types(method.descriptor());
-        ParameterTypes generic = ParameterTypes.of(method.method(), methods.type());
+        ParameterTypes generic = method.generic().since(declared.generic());
         if (hasNames(before) && names.containsAll(before)) {
             return new EntryInvoker(method, entry, stored, CallShape.of(entry, names, types), generic, List.of());
         }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.journal;
 
 import dev.reknit.Durability;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.encoding.ParameterTypes;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
@@ -21,6 +22,7 @@ record JournaledMethod(
         int version,
         Durability durability,
         Method method,
+        ParameterTypes generic,
         MethodHandle handle,
         boolean added) {
     static final MethodType FORM = MethodType.methodType(Object.class, Object.class, Object[].class);
@@ -28,10 +30,12 @@ record JournaledMethod(
     /**
      * That of a method with the annotation.
      *
+     * @param in the class that has or inherits it
      * @param overridden by how many journaled methods. Another method may still call it by {@code super}, so it has entries of its own: those of
      *     {@code super.deposit}
      */
-    static JournaledMethod of(int number, Method method, int overridden, MethodHandle direct, boolean added) {
+    static JournaledMethod of(
+            int number, Method method, Class<?> in, int overridden, MethodHandle direct, boolean added) {
         Journaled journaled = method.getAnnotation(Journaled.class);
         return new JournaledMethod(
                 number,
@@ -39,6 +43,7 @@ record JournaledMethod(
                 journaled.version(),
                 journaled.durability(),
                 method,
+                ParameterTypes.of(method, in),
                 direct.asFixedArity()
                         .asSpreader(Object[].class, method.getParameterCount())
                         .asType(FORM),
@@ -52,6 +57,11 @@ record JournaledMethod(
 
     String descriptor() {
         return MethodType.methodType(void.class, method.getParameterTypes()).toMethodDescriptorString();
+    }
+
+    /** As {@link Declaration.DeclaredMethod#signature}. */
+    String signature() {
+        return descriptor() + generic.text();
     }
 
     /** What an entry of it says that it is of. */

@@ -58,7 +58,7 @@ public final class JournaledMethods {
      * @param call makes a call; takes the object before these
      */
     public JournaledMethods and(Method method, MethodHandle call) {
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, 0, call, true);
+        JournaledMethod made = JournaledMethod.of(methods.size(), method, type, 0, call, true);
         byEntry.put(made.entry(), made);
         methods.add(made);
         byMethod.put(method, made);
@@ -91,9 +91,9 @@ public final class JournaledMethods {
      */
     private void add(Method method, int overridden, boolean bridged, MethodHandles.Lookup lookup) {
         MethodHandle call = handle(method, lookup);
-        JournaledMethod made = JournaledMethod.of(methods.size(), method, overridden, call, false);
+        JournaledMethod made = JournaledMethod.of(methods.size(), method, type, overridden, call, false);
         for (int more = 1; bridged && byEntry.containsKey(made.entry()); more++) {
-            made = JournaledMethod.of(methods.size(), method, overridden + more, call, false);
+            made = JournaledMethod.of(methods.size(), method, type, overridden + more, call, false);
         }
         JournaledMethod other = byEntry.putIfAbsent(made.entry(), made);
         if (other != null) {
@@ -135,11 +135,6 @@ public final class JournaledMethods {
         } catch (NoSuchMethodException none) {
             return method;
         }
-    }
-
-    /** The class that has them. */
-    Class<?> type() {
-        return type;
     }
 
     /** All, by their numbers. */

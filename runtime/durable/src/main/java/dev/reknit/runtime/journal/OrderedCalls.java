@@ -146,7 +146,7 @@ public final class OrderedCalls {
         try (DataOutputStream to = new DataOutputStream(bytes)) {
             to.writeUTF(method.name());
             to.writeInt(method.version());
-            to.writeUTF(method.descriptor());
+            to.writeUTF(method.signature());
             to.writeByte(method.method().getParameterCount());
             for (var each : method.method().getParameters()) {
                 to.writeUTF(each.getName());
@@ -210,7 +210,6 @@ public final class OrderedCalls {
                             in.readUTF(), Locale.forLanguageTag(in.readUTF()), Locale.forLanguageTag(in.readUTF())));
             JournaledMethod method = Replay.method(0, invoker);
             @Nullable Object[] arguments = arguments(call, from, invoker);
-            widen(arguments, invoker);
             given.accept(arguments);
             RecordedInputs inputs = new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, region);
             return run(self, method, arguments, inputs);
@@ -227,30 +226,25 @@ public final class OrderedCalls {
     private static DeclaredMethod readHead(DataInputStream from) throws IOException {
         String name = from.readUTF();
         int version = from.readInt();
-        String descriptor = from.readUTF();
+        String signature = from.readUTF();
         List<String> parameters = new ArrayList<>();
         for (int left = from.readUnsignedByte(); left > 0; left--) {
             parameters.add(from.readUTF());
         }
-        return new DeclaredMethod(name, version, descriptor, parameters);
+        return new DeclaredMethod(name, version, signature, parameters);
     }
 
     private @Nullable Object[] arguments(byte[] call, DataInputStream from, EntryInvoker invoker) throws IOException {
         try {
-            return read(lastClasses.read(call, from, this::readClasses), from, invoker.stored(), invoker.today());
+            @Nullable
+            Object[] values =
+                    read(lastClasses.read(call, from, this::readClasses), from, invoker.stored(), invoker.today());
+            invoker.generic().convert(values, List.of());
+            return values;
         } catch (StateReadException unreadable) {
             lastClasses.forget();
             throw new ReplayException(
                     0, invoker.entry(), "its arguments cannot be read: " + unreadable.getMessage(), unreadable);
-        }
-    }
-
-    /** Refuses nothing: a call is ordered before it is known to return, so one unchecked cast of a caller would stop every process. */
-    private static void widen(@Nullable Object[] arguments, EntryInvoker invoker) {
-        try {
-            invoker.generic().convert(arguments, List.of());
-        } catch (StateReadException ofOtherTypes) {
-            return; // The body gets them as they were given.
         }
     }
 

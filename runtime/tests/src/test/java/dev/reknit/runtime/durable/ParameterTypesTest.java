@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.encoding.ParameterTypes;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,6 +111,27 @@ class ParameterTypesTest {
         try (World world = new World(disk)) {
             assertThat(new ByInteger().keys).containsExactly(1);
         }
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // As what a parser of JSON gives.
+    void uncheckedCast_ofAMethodThatIsTheSame_isNeitherConvertedNorRefused() {
+        crashAfter(stock -> {
+            stock.add(1);
+            stock.removeAll((List<Integer>) (List<?>) List.of("one", (short) 1));
+        });
+        try (World world = new World(disk)) {
+            assertThat(new ByInteger().keys).containsExactly(1);
+        }
+    }
+
+    @Test
+    void logThatNamesNoTypeArguments_isWidenedAndNotRefused() throws NoSuchMethodException {
+        Object[] arguments = {Map.of("a", List.of("one")), Optional.of(5)};
+        ParameterTypes.of(ByLong.class.getDeclaredMethod("addAll", Map.class, Optional.class), ByLong.class)
+                .since("")
+                .convert(arguments, List.of());
+        assertThat(arguments).containsExactly(Map.of("a", List.of("one")), Optional.of(5L));
     }
 
     @Test
