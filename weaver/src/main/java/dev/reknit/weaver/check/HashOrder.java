@@ -9,9 +9,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import net.bytebuddy.jar.asm.MethodVisitor;
-import net.bytebuddy.jar.asm.Opcodes;
-import net.bytebuddy.utility.OpenedClassReader;
 
 /**
  * Warns of a journaled method that may go through a hash table whose order is another in the next process. No data flow is followed: the method
@@ -71,38 +68,15 @@ final class HashOrder {
 
     private static Set<String> ordered(Subject subject) {
         Map<String, Boolean> ordered = new HashMap<>();
-        CodeUses.read(subject.index(), subject.type().name(), member -> new Assignments(ordered));
+        Assignments.Source source = (owner, name, descriptor) -> ORDERED.contains(owner);
+        Assignments.Listener listener = (field, isStatic, isOrdered) -> {
+            if (!isStatic) {
+                ordered.merge(field, isOrdered, Boolean::logicalAnd);
+            }
+        };
+        CodeUses.read(subject.index(), subject.type().name(), member -> new Assignments(source, listener));
         ordered.values().removeIf(is -> !is);
         return ordered.keySet();
-    }
-
-    /** Finds for each field whether all that it gets is a collection that was just made, and has an order of its own. */
-    private static final class Assignments extends MethodVisitor {
-        private final Map<String, Boolean> ordered;
-        private boolean made;
-
-        Assignments(Map<String, Boolean> ordered) {
-            super(OpenedClassReader.ASM_API);
-            this.ordered = ordered;
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            made = ORDERED.contains(owner);
-        }
-
-        @Override
-        public void visitVarInsn(int opcode, int variable) {
-            made = false;
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            if (opcode == Opcodes.PUTFIELD) {
-                ordered.merge(name, made, Boolean::logicalAnd);
-            }
-            made = false;
-        }
     }
 
     private static boolean makesTable(Subject subject) {

@@ -56,38 +56,14 @@ final class SaltedOrder {
     private Set<String> saltedFields(String type) {
         return saltedFields.computeIfAbsent(type, any -> {
             Set<String> fields = new HashSet<>();
-            CodeUses.read(subject.index(), type, member -> new Assignments(fields));
+            Assignments.Listener listener = (field, isStatic, salted) -> {
+                if (salted) {
+                    fields.add(field);
+                }
+            };
+            CodeUses.read(subject.index(), type, member -> new Assignments(SaltedOrder::isSalted, listener));
             return fields;
         });
-    }
-
-    /** Finds the fields that get what was just made. */
-    private static final class Assignments extends MethodVisitor {
-        private final Set<String> fields;
-        private boolean made;
-
-        Assignments(Set<String> fields) {
-            super(OpenedClassReader.ASM_API);
-            this.fields = fields;
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            made = isSalted(owner, name, descriptor);
-        }
-
-        @Override
-        public void visitVarInsn(int opcode, int variable) {
-            made = false;
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            if (made && (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC)) {
-                fields.add(name);
-            }
-            made = false;
-        }
     }
 
     /** Finds those that are gone through, or copied into a list. */
