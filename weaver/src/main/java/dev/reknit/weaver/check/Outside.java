@@ -18,7 +18,19 @@ final class Outside {
             "java/lang/Process", "other processes");
 
     /** Those among them that only compute. */
-    private static final Set<String> HARMLESS = Set.of("java/net/URI", "java/net/URLEncoder", "java/net/URLDecoder");
+    private static final Set<String> HARMLESS = Set.of(
+            "java/net/URI",
+            "java/net/URLEncoder",
+            "java/net/URLDecoder",
+            "java/net/IDN",
+            "java/sql/Date",
+            "java/sql/Time",
+            "java/sql/Timestamp",
+            "java/sql/JDBCType");
+
+    /** What a {@code File} does with its name alone. */
+    private static final Set<String> OF_NAME = Set.of(
+            "<init>", "getName", "getPath", "getParent", "getParentFile", "toPath", "toString", "equals", "hashCode");
 
     private Outside() {}
 
@@ -31,7 +43,7 @@ final class Outside {
     }
 
     private static String place(String owner, String name) {
-        if (name.equals("<init>") && owner.equals("java/io/File") || HARMLESS.contains(owner)) {
+        if ((owner.equals("java/io/File") && OF_NAME.contains(name)) || HARMLESS.contains(owner)) {
             return "";
         }
         if (owner.equals("java/lang/System") && name.equals("getenv")) {

@@ -10,6 +10,7 @@ import dev.reknit.Timeout;
 import dev.reknit.TimeoutMode;
 import java.io.File;
 import java.net.Socket;
+import java.sql.Timestamp;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -201,6 +202,12 @@ final class JournaledCases {
         @Journaled
         void stamp() {
             value = clock.millis();
+        }
+
+        @Journaled
+        void onlyCompute(String file, String day) {
+            value = new File(file).getName().length()
+                    + Timestamp.valueOf(day + " 00:00:00").getNanos();
         }
     }
 
