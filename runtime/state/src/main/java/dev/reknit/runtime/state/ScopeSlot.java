@@ -103,9 +103,14 @@ final class ScopeSlot {
         }
     }
 
-    /** The flag of this thread; 0 if it is down. */
+    /**
+     * The flag of this thread; 0 if it is down. Both branches do the same. Behind the test of its class, HotSpot's compiler keeps the thread in a
+     * register; without it, a loop loads the thread from the stack for each write. {@code StateOutsideBenchmark} shows the difference.
+     */
+    @SuppressWarnings("DuplicateBranches")
     static int flag() {
-        return FLAGS[flag(Thread.currentThread())];
+        Thread thread = Thread.currentThread();
+        return thread.getClass() == Thread.class ? FLAGS[flag(thread)] : FLAGS[flag(thread)];
     }
 
     /** The log that this thread writes to; null where it is in no scope. */

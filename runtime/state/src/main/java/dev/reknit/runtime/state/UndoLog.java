@@ -102,7 +102,7 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * 0 if this thread is in no scope; else {@link #current} has to tell. Has no branch, so that the compiler learns of each woven method by itself
+     * 0 if this thread is in no scope; else {@link #current} has to tell. Does not test the flag, so that the compiler learns of each woven method by itself
      * whether it is called in scopes, and leaves out of the others all that it takes to find the log.
      */
     public static int flag() {
