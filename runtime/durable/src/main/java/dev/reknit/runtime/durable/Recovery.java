@@ -236,7 +236,7 @@ final class Recovery implements ReplayListener {
     }
 
     private void tell(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
-        boolean any = from != null || isFilled || result.entries() > 0;
+        boolean any = isFilled || result.entries() > 0;
         if (any) {
             durable.store().meters().recovered(nanos);
         }

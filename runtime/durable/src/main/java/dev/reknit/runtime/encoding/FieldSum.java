@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding;
 
-import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
 /** Adds up the hashes of what a woven object would save, for {@link WrittenHash}: its own code reads fields several times as fast as reflection. */
@@ -108,14 +107,10 @@ final class FieldSum extends StateWriter {
         putLong(value != null && wasThere(value) ? values.ofOld(value) : values.of(value, depth));
     }
 
-    /** What can be changed is the same object again after a recovery; a record may be an equal one. */
     private boolean wasThere(Object value) {
         for (int i = from; i < to; i++) {
             if (before[i] == value) {
-                return value instanceof Saveable
-                        || value instanceof Date
-                        || value.getClass().isArray()
-                        || WrittenHash.isPlainHolder(value);
+                return WrittenHash.keepsIdentity(value);
             }
         }
         return false;

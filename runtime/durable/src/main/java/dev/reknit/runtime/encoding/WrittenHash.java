@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A hash of the values that a call writes, which is the same when the call does the same in another process. For whoever has the lock of the state.
  *
- * <p>It has the fields of the objects that were changed, the elements that arrays of the state got, what its changed dates and
+ * <p>It has the fields of the objects that were changed, or of copied ones how they were, the elements that arrays of the state got, what its changed dates and
  * builders of texts hold, and what collections were given. It follows
  * what is new there through woven objects, records and unmodifiable collections, three woven objects far. It is a sum, so that neither the order of a hash
  * table counts, nor the names of fields, nor a field that was added and is 0.
@@ -51,6 +51,12 @@ public final class WrittenHash implements WrittenValues {
 
     /** The same for an object that was copied. */
     private static final int OF_COPIED = 4_099;
+
+    /** Counts once if fields were copied, which another way of weaving may log. */
+    private static final int OF_COPIED_FIELDS = 16_411;
+
+    /** What a copied field counts whose object no checkpoint has: the call may have made it, and another process may not copy it then. */
+    private static final int OF_UNSAVED_FIELD = 1_021;
 
     private static final int MOST = 10_000;
 
@@ -83,6 +89,7 @@ public final class WrittenHash implements WrittenValues {
 
     private boolean whole;
     private boolean unsteadyOrder;
+    private boolean anyCopiedFields;
 
     private @Nullable HashedClass lastClass;
 
@@ -115,6 +122,7 @@ public final class WrittenHash implements WrittenValues {
         whole = again;
         sum = 0;
         writes = 0;
+        anyCopiedFields = false;
         left = MOST;
     }
 
@@ -216,6 +224,46 @@ public final class WrittenHash implements WrittenValues {
     }
 
     @Override
+    public boolean followsFields(Object holder) {
+        if (left < 0 || !classOf(holder).isWoven) {
+            return false;
+        }
+        writes += anyCopiedFields ? 0 : OF_COPIED_FIELDS;
+        anyCopiedFields = true;
+        return true;
+    }
+
+    /** Adds the difference, which is 0 for an equal value: in another process the two may be one object. */
+    @Override
+    public void replaced(Object holder, @Nullable Object old, @Nullable Object now) {
+        if (isOwn(holder, classOf(holder))) {
+            long before = old != null && keepsIdentity(old) ? ofOld(old) : ofField(old);
+            long difference = spread(ofField(now)) - spread(before);
+            sum += difference;
+            writes += difference == 0 || table.isSaved(holder) ? 0 : OF_UNSAVED_FIELD;
+        }
+    }
+
+    /** A number has the same hash when its field was widened. */
+    private long ofField(@Nullable Object value) {
+        if (value instanceof Integer || value instanceof Long || value instanceof Short || value instanceof Byte) {
+            return ((Number) value).longValue();
+        }
+        return value instanceof Float || value instanceof Double
+                ? Double.doubleToLongBits(((Number) value).doubleValue())
+                : of(value, DEPTH);
+    }
+
+    /** What can be changed is the same object again after a recovery; a record may be an equal one. */
+    static boolean keepsIdentity(Object value) {
+        return value instanceof Saveable
+                || value instanceof Date
+                || value.getClass().isArray()
+                || Additions.isPlainCollection(value)
+                || ATOMICS.contains(value.getClass());
+    }
+
+    @Override
     public void element(int index, @Nullable Object reference, long bits) {
         add(Digest.mix(Digest.mix(1, index), bits + of(reference, DEPTH)), OF_ARRAY);
     }
@@ -279,11 +327,6 @@ public final class WrittenHash implements WrittenValues {
             return Arrays.hashCode(numbers);
         }
         return value.getClass() == Date.class ? value.hashCode() : ofContents(value, DEPTH - 1);
-    }
-
-    /** Whether it is a collection or an atomic whose contents count where a call puts it. */
-    static boolean isPlainHolder(Object value) {
-        return Additions.isPlainCollection(value) || ATOMICS.contains(value.getClass());
     }
 
     private long ofPlain(Object value) {

@@ -32,6 +32,9 @@ abstract class Codec<T, S> {
         return false;
     }
 
+    /** Tells of the fields that differ from the saved contents, if these are fields. */
+    void tellReplaced(T object, S saved, WrittenValues to) throws Throwable {}
+
     /** Names the objects that the contents refer to. */
     void references(S saved, References to) {}
 

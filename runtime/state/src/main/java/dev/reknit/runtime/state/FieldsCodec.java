@@ -5,7 +5,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +20,14 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
 
     private final Slot[] slots;
 
+    /** Whether a field is neither final nor volatile. */
+    private final boolean anyTold;
+
     /** One field; without a setter if it is final. */
     private record Slot(
             String name,
             boolean primitive,
+            boolean isVolatile,
             MethodHandle getter,
             @Nullable MethodHandle setter) {
         static Slot of(MethodHandles.Lookup inside, Field field) throws IllegalAccessException {
@@ -29,13 +35,24 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
             return new Slot(
                     field.getName(),
                     field.getType().isPrimitive(),
+                    Modifier.isVolatile(field.getModifiers()),
                     inside.unreflectGetter(field).asType(GETTER),
                     fixed ? null : inside.unreflectSetter(field).asType(SETTER));
+        }
+
+        boolean differ(@Nullable Object now, @Nullable Object saved) {
+            return primitive ? !Objects.equals(now, saved) : now != saved;
+        }
+
+        /** Of a volatile one, nobody can tell which thread has written it. */
+        boolean isTold() {
+            return setter != null && !isVolatile;
         }
     }
 
     private FieldsCodec(Slot[] slots) {
         this.slots = slots;
+        this.anyTold = Arrays.stream(slots).anyMatch(Slot::isTold);
     }
 
     /**
@@ -66,12 +83,27 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         for (int i = 0; i < slots.length; i++) {
             if (slots[i].setter() != null) {
                 Object now = (Object) slots[i].getter().invokeExact(object);
-                if (slots[i].primitive() ? !now.equals(saved[i]) : now != saved[i]) {
+                if (slots[i].differ(now, saved[i])) {
                     return false;
                 }
             }
         }
         return true;
+    }
+
+    @Override
+    void tellReplaced(Object object, @Nullable Object[] saved, WrittenValues to) throws Throwable {
+        if (!anyTold || !to.followsFields(object)) {
+            return;
+        }
+        for (int i = 0; i < slots.length; i++) {
+            if (slots[i].isTold()) {
+                Object now = (Object) slots[i].getter().invokeExact(object);
+                if (slots[i].differ(now, saved[i])) {
+                    to.replaced(object, saved[i], now);
+                }
+            }
+        }
     }
 
     @Override

@@ -91,12 +91,13 @@ final class GraphSnapshot extends Several {
                 .forEach(each -> to.accept(each.object())));
     }
 
-    /** Tells which of the objects that somebody follows were changed, and what collections have got. No code of the application runs. */
+    /** Tells which of the objects that somebody follows were changed, what their fields have got, and what collections have. No code of the application runs. */
     void tellChanged(WrittenValues to) {
         for (Saved<?, ?> each : independent) {
             if (to.followsCopied(each.object()) && !each.holds()) {
                 to.changed(each.object());
             }
+            each.tellReplaced(to);
             Additions.tell(each, to);
         }
         for (Saved<?, ?> each : asking) {

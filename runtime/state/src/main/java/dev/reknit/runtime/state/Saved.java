@@ -59,6 +59,17 @@ final class Saved<T, S> {
         }
     }
 
+    /** Tells of the fields that were written since. */
+    void tellReplaced(WrittenValues to) {
+        try {
+            codec.tellReplaced(object, contents, to);
+        } catch (RuntimeException | Error unchecked) {
+            throw unchecked;
+        } catch (Throwable impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
     /** Has a table find its keys again; whether there was anything to do. */
     boolean settle() {
         try {

@@ -38,6 +38,12 @@ public interface WrittenValues {
     /** Such an object holds something else than its copy. */
     void changed(Object copied);
 
+    /** Whether it is to be told of the fields of an object that was copied. */
+    boolean followsFields(Object holder);
+
+    /** A field of such an object holds something else than its copy; primitives are boxed. */
+    void replaced(Object holder, @Nullable Object old, @Nullable Object now);
+
     /**
      * An array has another element.
      *
