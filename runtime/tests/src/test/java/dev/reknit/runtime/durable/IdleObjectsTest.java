@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.Comparator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,14 +76,24 @@ class IdleObjectsTest {
     }
 
     @Test
-    void letGoAfterACheckpointInTheLog_goesOn() {
+    void releasedIntoADamagedFile_goesOnFromTheCheckpointInTheLog() {
         World world = new World(store);
-        changeAndCall(idle());
-        assertGoesOnFrom(13, world);
-    }
-
-    private static void changeAndCall(Purse purse) {
+        Purse purse = idle();
         purse.cents += 10;
         purse.add(2);
+        Checkpoints.release(purse);
+        damageNewestCheckpoint();
+        assertGoesOnFrom(13, world);
+        assertThat(world.events(CheckpointEvent.Damaged.class)).isNotEmpty();
+    }
+
+    private void damageNewestCheckpoint() {
+        String newest = disk.files().keySet().stream()
+                .filter(each -> each.endsWith(".snapshot"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        byte[] bytes = disk.files().get(newest);
+        bytes[bytes.length / 2] ^= 1;
+        disk.put(newest, bytes);
     }
 }
