@@ -14,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,6 +122,13 @@ class StorePlacesTest {
                 }))
                 .isFalse();
         assertThat(FolderSync.isDone(() -> {})).isTrue();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void fileSystemThatCannotForceFolders_isToldApartByWhatTheKernelSays() throws IOException {
+        assertThat(DiskFolder.sync(Path.of("/proc"))).isFalse();
+        assertThat(DiskFolder.sync(temporary)).isTrue();
     }
 
     @ParameterizedTest
