@@ -15,13 +15,15 @@
         </license>
     </licenses>
 
-    <!-- Arrows point one way: annotations <- policies <- state <- durable <- weaver <- agent, maven-plugin;
-         durable <- extensions. runtime/all brings the three to programs. -->
+    <!-- docs/architecture.md shows how the modules depend on each other. -->
     <modules>
         <module>bom</module>
         <module>annotations</module>
         <module>runtime/policies</module>
         <module>runtime/state</module>
+        <module>runtime/store</module>
+        <module>runtime/backup</module>
+        <module>runtime/shipping</module>
         <module>runtime/durable</module>
         <module>runtime/all</module>
         <module>testkit</module>
@@ -94,6 +96,21 @@
             <dependency>
                 <groupId>dev.reknit</groupId>
                 <artifactId>reknit-state</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-store</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-backup</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-shipping</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -10,7 +10,7 @@
 
     <artifactId>reknit-durable</artifactId>
     <name>Reknit: durable objects</name>
-    <description>Objects that survive a crash: their encoding, stores, journals and checkpoints.</description>
+    <description>Objects that survive a crash: their encoding, journals and checkpoints.</description>
 
     <properties>
         <forkCount>${test.jvms}</forkCount>
@@ -22,13 +22,20 @@
             <artifactId>reknit-state</artifactId>
         </dependency>
         <dependency>
-            <groupId>com.github.ben-manes.caffeine</groupId>
-            <artifactId>caffeine</artifactId>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-store</artifactId>
         </dependency>
         <dependency>
-            <groupId>com.github.luben</groupId>
-            <artifactId>zstd-jni</artifactId>
-            <optional>true</optional>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-backup</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-shipping</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>com.github.ben-manes.caffeine</groupId>
+            <artifactId>caffeine</artifactId>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>

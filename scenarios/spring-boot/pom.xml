@@ -144,6 +144,18 @@
                                 </exclude>
                                 <exclude>
                                     <groupId>dev.reknit</groupId>
+                                    <artifactId>reknit-store</artifactId>
+                                </exclude>
+                                <exclude>
+                                    <groupId>dev.reknit</groupId>
+                                    <artifactId>reknit-backup</artifactId>
+                                </exclude>
+                                <exclude>
+                                    <groupId>dev.reknit</groupId>
+                                    <artifactId>reknit-shipping</artifactId>
+                                </exclude>
+                                <exclude>
+                                    <groupId>dev.reknit</groupId>
                                     <artifactId>reknit-durable</artifactId>
                                 </exclude>
                                 <exclude>

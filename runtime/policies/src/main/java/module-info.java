@@ -14,6 +14,7 @@ module dev.reknit.policies {
 
     // For applications and extensions.
     exports dev.reknit.runtime.circuitbreaker;
+    exports dev.reknit.runtime.config;
     exports dev.reknit.runtime.context;
     exports dev.reknit.runtime.event;
     exports dev.reknit.runtime.jmx;
@@ -22,8 +23,6 @@ module dev.reknit.policies {
     exports dev.reknit.runtime.reliability;
     exports dev.reknit.runtime.time;
     exports dev.reknit.runtime.view;
-    exports dev.reknit.runtime.config to
-            dev.reknit.durable;
 
     uses dev.reknit.runtime.DeferredResult;
     uses dev.reknit.runtime.Observer;

@@ -10,8 +10,11 @@ import com.acme.Plain;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.agent.Program.Result;
 import dev.reknit.runtime.Gate;
+import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.DurableGate;
+import dev.reknit.runtime.shipping.Site;
 import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.store.Store;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.spi.ToolProvider;
@@ -105,6 +108,9 @@ class LoadersIT {
             annotations,
             Jars.of(Gate.class),
             Jars.of(CheckpointGate.class),
+            Jars.of(Store.class),
+            Jars.of(BackupRepository.class),
+            Jars.of(Site.class),
             Jars.of(DurableGate.class),
             Jars.of(Caffeine.class),
             Jars.of(LoggerFactory.class)
