@@ -4,7 +4,7 @@
 
     <groupId>dev.reknit</groupId>
     <artifactId>reknit-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <packaging>pom</packaging>
     <name>Reknit</name>
     <description>Weaves fault tolerance and recovery into plain Java classes.</description>
@@ -31,14 +31,18 @@
         <module>agent</module>
         <module>cli</module>
         <module>maven-plugin</module>
-        <module>runtime/tests</module>
         <module>extensions</module>
-        <module>scenarios</module>
-        <module>samples</module>
-        <module>benchmarks</module>
+        <!-- Not published, but Maven resolves it as a test dependency of reknit-jdbc even when tests are skipped. -->
+        <module>samples/postgres</module>
     </modules>
 
     <properties>
+        <!-- The version of all artifacts. A release build sets it: -Drevision=1.0.0. -->
+        <revision>0.1.0-SNAPSHOT</revision>
+        <!-- True in the modules of tests, samples and benchmarks. -->
+        <unpublished>false</unpublished>
+        <maven.install.skip>${unpublished}</maven.install.skip>
+        <maven.deploy.skip>${unpublished}</maven.deploy.skip>
         <!-- A newer JDK beside the one that builds, for the profile below. -->
         <newer.java.phase>none</newer.java.phase>
         <newer.java.home>${java.home}/../temurin-25-jdk-amd64</newer.java.home>
@@ -318,6 +322,11 @@
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
+                    <artifactId>maven-deploy-plugin</artifactId>
+                    <version>3.2.0</version>
+                </plugin>
+                <plugin>
+                    <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-dependency-plugin</artifactId>
                     <version>3.11.0</version>
                 </plugin>
@@ -437,6 +446,25 @@
             </plugins>
         </pluginManagement>
         <plugins>
+            <!-- Writes the version into the installed POM, in place of the property. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
+                <version>1.8.0</version>
+                <configuration>
+                    <flattenMode>resolveCiFriendliesOnly</flattenMode>
+                    <updatePomFile>true</updatePomFile>
+                </configuration>
+                <executions>
+                    <execution>
+                        <id>flatten</id>
+                        <phase>process-resources</phase>
+                        <goals>
+                            <goal>flatten</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
@@ -493,6 +521,21 @@
     </build>
 
     <profiles>
+        <!-- The modules that are not published. -Dquick leaves them out. -->
+        <profile>
+            <id>development</id>
+            <activation>
+                <property>
+                    <name>!quick</name>
+                </property>
+            </activation>
+            <modules>
+                <module>runtime/tests</module>
+                <module>scenarios</module>
+                <module>samples</module>
+                <module>benchmarks</module>
+            </modules>
+        </profile>
         <!-- Runs behaviours and woven classes on a newer JDK, too. Elsewhere: -Pnewer-java -Dnewer.java.home=... -->
         <profile>
             <id>newer-java</id>
@@ -508,8 +551,14 @@
         <!-- The jars alone, without tests and checks. -->
         <profile>
             <id>jars</id>
+            <activation>
+                <property>
+                    <name>quick</name>
+                </property>
+            </activation>
             <properties>
                 <invoker.skip>true</invoker.skip>
+                <japicmp.skip>true</japicmp.skip>
                 <maven.test.skip>true</maven.test.skip>
                 <spotless.check.skip>true</spotless.check.skip>
             </properties>
@@ -533,6 +582,60 @@
                         </plugin>
                     </plugins>
                 </pluginManagement>
+            </build>
+        </profile>
+        <!-- Deploys jars, sources and javadoc to the folder release.repository; see CONTRIBUTING.md. -->
+        <profile>
+            <id>release</id>
+            <properties>
+                <release.repository>${maven.multiModuleProjectDirectory}/target/repository</release.repository>
+                <altDeploymentRepository>release::file:${release.repository}</altDeploymentRepository>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-source-plugin</artifactId>
+                        <version>3.4.0</version>
+                        <configuration>
+                            <skipSource>${unpublished}</skipSource>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <id>sources</id>
+                                <goals>
+                                    <goal>jar-no-fork</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <version>3.12.0</version>
+                        <configuration>
+                            <skip>${unpublished}</skip>
+                            <doclint>all,-missing</doclint>
+                            <quiet>true</quiet>
+                            <detectOfflineLinks>false</detectOfflineLinks>
+                            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                            <tags>
+                                <tag>
+                                    <name>apiNote</name>
+                                    <head>API Note:</head>
+                                </tag>
+                            </tags>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <id>javadoc</id>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
             </build>
         </profile>
         <!-- The long proofs: whole jars through the weaver, long random runs, races. -->

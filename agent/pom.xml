@@ -4,7 +4,7 @@
     <parent>
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>reknit-agent</artifactId>

@@ -4,7 +4,7 @@
     <parent>
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>reknit-benchmarks</artifactId>
@@ -12,6 +12,7 @@
     <description>Woven calls against calls by hand and other libraries. Run by run.sh.</description>
 
     <properties>
+        <unpublished>true</unpublished>
         <!-- Only the second compiler leaves out what need not be allocated. -->
         <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
         <jmh.version>1.37</jmh.version>

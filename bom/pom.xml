@@ -5,7 +5,7 @@
     <!-- Without a parent: who imports it wants the versions of Reknit's artifacts, and of nothing else. -->
     <groupId>dev.reknit</groupId>
     <artifactId>reknit-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <packaging>pom</packaging>
     <name>Reknit: bill of materials</name>
     <description>One version for all artifacts of Reknit.</description>
@@ -15,6 +15,11 @@
             <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
         </license>
     </licenses>
+
+    <properties>
+        <!-- The version of all artifacts. A release build sets it: -Drevision=1.0.0. -->
+        <revision>0.1.0-SNAPSHOT</revision>
+    </properties>
 
     <dependencyManagement>
         <dependencies>
@@ -135,4 +140,48 @@
             </dependency>
         </dependencies>
     </dependencyManagement>
+
+    <build>
+        <plugins>
+            <!-- Writes the version into the installed POM, in place of the property. -->
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>flatten-maven-plugin</artifactId>
+                <version>1.8.0</version>
+                <configuration>
+                    <flattenMode>resolveCiFriendliesOnly</flattenMode>
+                    <updatePomFile>true</updatePomFile>
+                </configuration>
+                <executions>
+                    <execution>
+                        <id>flatten</id>
+                        <phase>process-resources</phase>
+                        <goals>
+                            <goal>flatten</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-install-plugin</artifactId>
+                <version>3.2.0</version>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-deploy-plugin</artifactId>
+                <version>3.2.0</version>
+            </plugin>
+        </plugins>
+    </build>
+
+    <profiles>
+        <profile>
+            <id>release</id>
+            <properties>
+                <release.repository>${maven.multiModuleProjectDirectory}/target/repository</release.repository>
+                <altDeploymentRepository>release::file:${release.repository}</altDeploymentRepository>
+            </properties>
+        </profile>
+    </profiles>
 </project>

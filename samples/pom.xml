@@ -4,7 +4,7 @@
     <parent>
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>reknit-samples</artifactId>
@@ -12,8 +12,11 @@
     <name>Reknit: samples</name>
     <description>Programs that do a real job with Reknit.</description>
 
+    <properties>
+        <unpublished>true</unpublished>
+    </properties>
+
     <modules>
-        <module>postgres</module>
         <module>mirror-sync</module>
         <module>counter</module>
         <module>file-store</module>

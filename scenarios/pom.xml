@@ -4,7 +4,7 @@
     <parent>
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>reknit-scenarios</artifactId>
@@ -31,9 +31,7 @@
 
     <properties>
         <forkCount>${test.jvms}</forkCount>
-        <!-- Tests only; there is nothing to publish. -->
-        <maven.install.skip>true</maven.install.skip>
-        <maven.deploy.skip>true</maven.deploy.skip>
+        <unpublished>true</unpublished>
         <!-- The newest that is not the -jdk5 variant. -->
         <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>
         <scenarios.classes>${project.basedir}/../classes/target/classes</scenarios.classes>

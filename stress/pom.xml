@@ -4,7 +4,7 @@
     <parent>
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>reknit-stress</artifactId>
@@ -12,6 +12,7 @@
     <description>Lock-free state under jcstress. Part of the build with -Pslow only.</description>
 
     <properties>
+        <unpublished>true</unpublished>
         <jcstress.version>0.16</jcstress.version>
         <!-- How thoroughly; see the help of jcstress. -->
         <jcstress.mode>quick</jcstress.mode>

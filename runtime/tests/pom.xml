@@ -4,7 +4,7 @@
     <parent>
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
@@ -14,9 +14,7 @@
 
     <properties>
         <forkCount>${test.jvms}</forkCount>
-        <!-- Tests only; there is nothing to publish. -->
-        <maven.install.skip>true</maven.install.skip>
-        <maven.deploy.skip>true</maven.deploy.skip>
+        <unpublished>true</unpublished>
     </properties>
 
     <dependencies>

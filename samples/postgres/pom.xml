@@ -3,13 +3,18 @@
     <modelVersion>4.0.0</modelVersion>
     <parent>
         <groupId>dev.reknit</groupId>
-        <artifactId>reknit-samples</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <artifactId>reknit-parent</artifactId>
+        <version>${revision}</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
 
     <artifactId>reknit-sample-postgres</artifactId>
     <name>Reknit: PostgreSQL for samples and tests</name>
     <description>Starts a PostgreSQL that can be killed, without Docker.</description>
+
+    <properties>
+        <unpublished>true</unpublished>
+    </properties>
 
     <dependencies>
         <dependency>

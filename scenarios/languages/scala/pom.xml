@@ -4,7 +4,7 @@
     <parent>
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-languages</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>${revision}</version>
     </parent>
 
     <artifactId>reknit-languages-scala</artifactId>

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class BomTest {
     private static final Pattern PARENT = Pattern.compile("<parent>.*?</parent>", Pattern.DOTALL);
     private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(.*?)</artifactId>");
-    private static final Pattern VERSION = Pattern.compile("<version>(.*?)</version>");
+    private static final Pattern VERSION = Pattern.compile("<revision>(.*?)</revision>");
     private static final List<String> NOT_PUBLISHED =
             List.of("runtime/tests/", "scenarios/", "samples/", "benchmarks/", "stress/");
 
