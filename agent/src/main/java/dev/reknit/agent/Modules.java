@@ -1,8 +1,11 @@
 package dev.reknit.agent;
 
 import dev.reknit.runtime.Gate;
+import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.durable.DurableGate;
+import dev.reknit.runtime.shipping.Site;
 import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.store.Store;
 import java.lang.instrument.Instrumentation;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +35,9 @@ final class Modules {
         Set<Module> parts = new HashSet<>();
         parts.add(policies);
         parts.add(CheckpointGate.class.getModule());
+        parts.add(Store.class.getModule());
+        parts.add(Backup.class.getModule());
+        parts.add(Site.class.getModule());
         parts.add(DurableGate.class.getModule());
         return parts;
     }

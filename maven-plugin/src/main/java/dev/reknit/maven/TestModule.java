@@ -34,7 +34,7 @@ final class TestModule {
             if (!module.reads(needed)) {
                 String parts = Arrays.stream(RuntimePart.values())
                         .filter(each -> each.compareTo(needed) <= 0)
-                        .map(RuntimePart::module)
+                        .flatMap(each -> each.ownModules().stream())
                         .collect(Collectors.joining(","));
                 options.add("--add-reads " + module.name() + "=" + parts);
             }

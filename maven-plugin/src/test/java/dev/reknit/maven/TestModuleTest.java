@@ -31,7 +31,8 @@ class TestModuleTest {
     void testsThatCallMoreThanTheirModule_canReadItAndAreOpenToIt() {
         assertThat(options("dev.reknit.policies", RuntimePart.DURABLE, "open", "closed"))
                 .containsExactly(
-                        "--add-reads app=dev.reknit.policies,dev.reknit.state,dev.reknit.durable",
+                        "--add-reads app=dev.reknit.policies,dev.reknit.state,"
+                                + "dev.reknit.store,dev.reknit.backup,dev.reknit.shipping,dev.reknit.durable",
                         "--add-opens app/closed=dev.reknit.durable");
         assertThat(options("dev.reknit.runtime", RuntimePart.STATE, "closed"))
                 .containsExactly("--add-opens app/closed=dev.reknit.state");

@@ -45,6 +45,13 @@ public enum RuntimePart {
         return "dev.reknit." + name;
     }
 
+    /** Returns the modules that this part adds to those of the parts before it. */
+    public List<String> ownModules() {
+        return this == DURABLE
+                ? List.of("dev.reknit.store", "dev.reknit.backup", "dev.reknit.shipping", module())
+                : List.of(module());
+    }
+
     /** The modules that bring this part. */
     Set<String> modulesWithIt() {
         return Arrays.stream(values())
