@@ -14,8 +14,8 @@ def run = { String... program ->
 
 String first = run('Visits')
 assert first.contains('Hello, visit 1')
-assert first.count('INFO reknit.retry - attempt failed, trying again method=Visits.greeting() attempt=') == 2
-assert first.contains('INFO reknit.retry - succeeded after retry method=Visits.greeting() attempts=3')
+assert first.count('code=ATTEMPT_FAILED method=Visits.greeting() attempt=') == 2
+assert first.contains('code=CALL_RECOVERED method=Visits.greeting() attempts=3')
 assert run('Visits').contains('Hello, visit 2')
 
 assert run('Quotes', 'invoker.properties').contains('invoker.goals')

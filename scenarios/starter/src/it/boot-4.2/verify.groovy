@@ -22,7 +22,7 @@ try {
     assert reknit.contains('"method":"fetch()"')
     assert reknit.contains('{"attribute":"maxRetries","value":"2","from":"reknit.methods[com.acme.shop.Prices/fetch].retry.max-retries in application.yml:6"}')
     assert reknit.contains('{"attribute":"delay","value":"250","from":"reknit.defaults.retry.delay in application.yml:3"}')
-    assert get('/actuator/reknitevents').contains('succeeded after retry')
+    assert get('/actuator/reknitevents').contains('CALL_RECOVERED')
     assert !log.contains('not woven') : log
 } finally {
     shop.destroy()

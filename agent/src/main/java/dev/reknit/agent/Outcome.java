@@ -2,6 +2,7 @@ package dev.reknit.agent;
 
 import dev.reknit.agent.log.ApplicationLog;
 import dev.reknit.agent.log.WeaveLog;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.Weaving;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.report.ClassReport;
@@ -69,8 +70,13 @@ final class Outcome {
                 return;
             }
         }
+        WeaveCode code = problem.code();
         if (problem.message().startsWith("not applied") || isAboutSavedState(problem, of)) {
-            log.doubtful(loader, problem.className(), problem.line());
+            String reason = code == null
+                    ? problem.line()
+                    : code.with(problem.member(), problem.attribute(), problem.line())
+                            .text();
+            log.doubtful(loader, problem.className(), reason);
             line("doubtful   ".concat(problem.line()));
         }
     }

@@ -43,7 +43,9 @@ public final class ReknitAgent {
             started = true;
             Startup.start(arguments, jvm, attached);
         } catch (Throwable failure) {
-            System.err.println("reknit: the agent did not start, the program goes on without it");
+            // A literal, because the classes of events may be the ones that failed to load.
+            System.err.println("reknit: ERROR agent not started, classes are not woven code=AGENT_START_FAILED failure="
+                    .concat(failure.toString()));
             failure.printStackTrace();
         }
     }

@@ -3,6 +3,8 @@ package dev.reknit.agent;
 import dev.reknit.agent.log.ApplicationLog;
 import dev.reknit.runtime.Gate;
 import dev.reknit.runtime.encoding.LaterClasses;
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.weaver.LoaderRewriter;
 import dev.reknit.weaver.LoaderRewriter.Home;
 import dev.reknit.weaver.report.WeaveReport;
@@ -29,7 +31,7 @@ public final class Startup {
         Modules.letIn(jvm);
         Options options = Options.parse(arguments, System.getProperties());
         for (String each : options.mistakes()) {
-            System.err.println("reknit: ".concat(each).concat("; the agent goes on without it"));
+            ErrorStream.print(RuntimeCode.AGENT_OPTION_INVALID.with(each));
         }
         RuleFiles rules = new RuleFiles(options.rules());
         WeaveReport report = options.report() == null ? null : new WeaveReport();

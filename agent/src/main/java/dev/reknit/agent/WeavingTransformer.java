@@ -136,7 +136,9 @@ final class WeavingTransformer implements ClassFileTransformer {
 
     private static void sayOnErrorStream(String name) {
         try {
-            System.err.println("reknit: ".concat(name).concat(" left as it was, for the weaver failed"));
+            // A literal, because loading the classes of events may fail in the same way.
+            System.err.println("reknit: ERROR weaver failed, class loaded unwoven code=AGENT_WEAVER_FAILED class="
+                    .concat(name.replace('/', '.')));
         } catch (Throwable unsaid) {
             // There is nothing left to say it with, and the class is to be loaded.
         }

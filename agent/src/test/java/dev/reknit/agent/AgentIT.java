@@ -102,9 +102,9 @@ class AgentIT {
         assertThat(result.out()).isEqualTo("answer after 3\n");
         assertThat(result.errors())
                 .contains(
-                        "reknit: unknown agent option \"colour\"; allowed: log, include, exclude, rules, tracking, report")
-                .contains("reknit: unknown agent option \"size\"")
-                .contains("reknit: agent option log = \"loud\"; allowed: on, debug, off");
+                        "code=AGENT_OPTION_INVALID reason=unknown agent option \"colour\"; allowed: log, include, exclude, rules, tracking, report")
+                .contains("code=AGENT_OPTION_INVALID reason=unknown agent option \"size\"")
+                .contains("code=AGENT_OPTION_INVALID reason=agent option log = \"loud\"; allowed: on, debug, off");
     }
 
     @Test
@@ -127,8 +127,8 @@ class AgentIT {
         Result result = plain().agent("log=debug").main(Plain.class).run().ok();
 
         assertThat(result.errors())
-                .contains("reknit: DEBUG class woven class=com.acme.Flaky methods=1")
-                .contains("reknit: INFO succeeded after retry method=Flaky.answer() attempts=3");
+                .contains("code=CLASS_WOVEN class=com.acme.Flaky methods=1")
+                .contains("code=CALL_RECOVERED method=Flaky.answer() attempts=3");
     }
 
     @Test
@@ -154,10 +154,10 @@ class AgentIT {
 
         assertThat(result.out()).isEqualTo("failed with never\nfailed with never\n");
         assertThat(result.errors())
-                .containsOnlyOnce("not woven class=com.acme.Hopeless")
+                .containsOnlyOnce("code=CLASS_REFUSED class=com.acme.Hopeless")
                 .contains("a native method has no body to guard")
                 .as("one warning for one place")
-                .containsOnlyOnce("gave up");
+                .containsOnlyOnce("code=GAVE_UP");
     }
 
     @Test
@@ -172,7 +172,7 @@ class AgentIT {
 
         assertThat(result.out()).isEqualTo("ran\n");
         assertThat(result.errors())
-                .containsOnlyOnce("annotation may not do what is meant class=com.acme.Overriding")
+                .containsOnlyOnce("code=ANNOTATION_NOT_APPLIED class=com.acme.Overriding")
                 .contains("it is on com.acme.Overridden.run(), which this overrides");
     }
 
@@ -185,6 +185,6 @@ class AgentIT {
                 .run()
                 .ok();
 
-        assertThat(result.errors()).doesNotContain("reknit", "gave up");
+        assertThat(result.errors()).doesNotContain("reknit", "code=GAVE_UP");
     }
 }

@@ -52,7 +52,7 @@ class AttachIT {
                 .contains("woven      com.acme.Waiting: answer()")
                 .contains("not woven  com.acme.Waiting.later(): @Retry: not possible in a loaded class");
         assertThat(result.out()).endsWith("loaded: answer after 3\nlater\nanswer after 3\n");
-        assertThat(result.errors()).contains("not woven class=com.acme.Waiting");
+        assertThat(result.errors()).contains("code=CLASS_REFUSED class=com.acme.Waiting");
     }
 
     @Test

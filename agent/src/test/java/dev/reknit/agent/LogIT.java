@@ -53,9 +53,9 @@ class LogIT {
 
         assertThat(result.out().lines().toList())
                 .anySatisfy(line -> assertThat(line)
-                        .contains("INFO", "reknit.retry", "attempt failed, trying again")
+                        .contains("INFO", "reknit.retry", "code=ATTEMPT_FAILED")
                         .containsOnlyOnce("Flaky.answer()"))
-                .anySatisfy(line -> assertThat(line).contains("succeeded after retry", "attempts=3"))
+                .anySatisfy(line -> assertThat(line).contains("code=CALL_RECOVERED", "attempts=3"))
                 .anySatisfy(line -> assertThat(line).contains("reknit.weave", "class=com.acme.Flaky"));
         assertThat(result.out().lines().findFirst()).get().asString().contains("acme -- started");
         assertThat(result.errors()).doesNotContain("reknit");
@@ -111,7 +111,7 @@ class LogIT {
 
         assertThat(result.out())
                 .containsOnlyOnce("ERROR reknit.weave")
-                .containsOnlyOnce("not woven class=com.acme.Hopeless");
+                .containsOnlyOnce("code=CLASS_REFUSED class=com.acme.Hopeless");
     }
 
     @Test

@@ -31,7 +31,7 @@ class LiveCommandsTest {
             assertThat(Shelf.run("breaker", pid, "Calling.prices", "open").out())
                     .isEqualTo("Calling.prices FORCED_OPEN\n");
             assertThat(Shelf.run("events", pid).out())
-                    .contains(" WARN circuitbreaker - circuit breaker forced", "Calling.prices");
+                    .contains(" WARN circuitbreaker - ", "code=CIRCUIT_BREAKER_FORCED", "Calling.prices");
             assertThat(Shelf.run("breaker", pid, "Other.prices", "open").err())
                     .contains("has no CircuitBreaker Other.prices. It has: Calling.prices.");
             assertThat(Shelf.run("top", pid, "--times", 1).out())

@@ -1,5 +1,6 @@
 package dev.reknit.maven;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * state, and costs one full pass.
  */
 final class StateFile {
-    private static final int FORM = 0x524B5735; // "RKW5"
+    private static final int FORM = 0x524B5736; // "RKW6"
 
     private StateFile() {}
 
@@ -112,7 +113,8 @@ final class StateFile {
                 in.readUTF(),
                 readOptional(in),
                 readOptional(in),
-                in.readUTF());
+                in.readUTF(),
+                in.readBoolean() ? WeaveCode.valueOf(in.readUTF()) : null);
     }
 
     private static void writeProblem(Problem problem, DataOutputStream out) throws IOException {
@@ -123,6 +125,8 @@ final class StateFile {
         writeOptional(problem.found(), out);
         writeOptional(problem.allowed(), out);
         out.writeUTF(problem.message());
+        WeaveCode code = problem.code();
+        writeOptional(code == null ? null : code.name(), out);
     }
 
     private static @Nullable String readOptional(DataInputStream in) throws IOException {

@@ -1,13 +1,17 @@
 package dev.reknit.testkit;
 
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.EventCode;
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.Listener;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps every event it is told of, in the order in which they happened.
+ * Records every event it receives, in the order in which they happened.
  *
  * <pre>{@code
  * assertThat(events.of(Event.AttemptFailed.class)).extracting(Event.AttemptFailed::attempt).containsExactly(1, 2);
@@ -43,10 +47,33 @@ public final class RecordedEvents implements Listener {
      * @throws AssertionError if there is none or more than one; the message shows all events
      */
     public <E extends Event> E only(Class<E> type) {
-        List<E> found = of(type);
+        return single(of(type), type.getSimpleName());
+    }
+
+    /** Returns the events with a code, such as {@code StoreCode.BACKUP_FAILED} or {@code Kind.GAVE_UP}. */
+    public List<Event> withCode(EventCode code) {
+        return all().stream()
+                .filter(each -> each.eventCode().name().equals(code.name()))
+                .toList();
+    }
+
+    /** Returns the names of the codes of all events, in order. */
+    public List<String> codes() {
+        return all().stream().map(each -> each.eventCode().name()).toList();
+    }
+
+    /**
+     * Returns the values of the only event with a code, by field name.
+     *
+     * @throws AssertionError if there is none or more than one; the message shows all events
+     */
+    public Map<String, @Nullable Object> valuesOf(EventCode code) {
+        return Events.values(single(withCode(code), code.name()));
+    }
+
+    private <E> E single(List<E> found, String name) {
         if (found.size() != 1) {
-            throw new AssertionError(
-                    "expected one " + type.getSimpleName() + ", found " + found.size() + " among " + this);
+            throw new AssertionError("expected one " + name + ", found " + found.size() + " among " + this);
         }
         return found.get(0);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Kind;
 import dev.reknit.runtime.event.Site;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,14 @@ class RecordedEventsTest {
         assertThatThrownBy(() -> events.only(Event.GaveUp.class))
                 .hasMessageStartingWith("expected one GaveUp, found 0");
         assertThat(events.toString()).isEqualTo("3 events\n  " + first + "\n  " + other + "\n  " + second);
+    }
+
+    @Test
+    void byCode_eventsAndValues() {
+        assertThat(events.codes()).containsExactly("CALL_RECOVERED", "CLASS_WOVEN", "CALL_RECOVERED");
+        assertThat(events.withCode(Kind.CALL_RECOVERED)).containsExactly(first, second);
+        assertThat(events.valuesOf(Kind.CLASS_WOVEN)).containsEntry("class", "a.B");
+        assertThatThrownBy(() -> events.valuesOf(Kind.CALL_RECOVERED)).hasMessageContaining("CALL_RECOVERED, found 2");
     }
 
     @Test

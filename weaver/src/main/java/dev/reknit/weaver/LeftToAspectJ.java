@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.select.Applied;
@@ -46,7 +47,8 @@ final class LeftToAspectJ {
                 null,
                 null,
                 "left to AspectJ, whose aspect dev.reknit.aspectj.ReknitAspect is woven into the class already;"
-                        + " take either it or Reknit's weaver"));
+                        + " take either it or Reknit's weaver",
+                WeaveCode.ANNOTATION_LEFT_TO_ASPECTJ));
         return new ClassPlan(plan.type(), List.of(), List.of(), problems, plan.rules());
     }
 }

@@ -9,6 +9,7 @@ import com.acme.Lazy;
 import com.acme.Promise;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.Listener;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
@@ -122,7 +123,7 @@ class DeferredWorkTest {
                 .extracting(
                         each -> each.site().member(),
                         Event.PolicyWithoutEffect::policy,
-                        each -> each.reason().replaceFirst(".*; ", ""))
+                        each -> Events.values(each).get("fix"))
                 .containsExactly(
                         tuple("anything(int)", "Retry", "declare the result as a CompletionStage"),
                         tuple("any(Supplier)", "Timeout", "return a collection"));

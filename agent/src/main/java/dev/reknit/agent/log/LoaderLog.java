@@ -1,6 +1,8 @@
 package dev.reknit.agent.log;
 
+import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.net.URL;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +62,7 @@ final class LoaderLog implements Sink {
                 try {
                     opened = BridgeLoader.sink(loader);
                 } catch (ReflectiveOperationException | LinkageError unusable) {
-                    System.err.println("reknit: no log through the SLF4J of " + loader + ", it has to be 1.7 or newer: "
-                            + unusable);
+                    ErrorStream.print(RuntimeCode.AGENT_SLF4J_UNUSABLE.with(loader, unusable));
                 }
             }
             sink = opened;

@@ -24,8 +24,11 @@ public final class WeaveLog {
     private static final long GLANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long SHUTDOWN_MILLIS = 2_000;
 
+    /** Does not limit warnings: each is queued once, and a flood of woven classes must not displace it. */
+    private static final int MAX_QUEUED = 10_000;
+
     private final ApplicationLog log;
-    private final BlockingQueue<Waiting> queue = new LinkedBlockingQueue<>(10_000);
+    private final BlockingQueue<Waiting> queue = new LinkedBlockingQueue<>();
     private final Set<Event> refused = ConcurrentHashMap.newKeySet();
     private @Nullable Thread publisher;
     private volatile boolean slf4jUsed;
@@ -75,7 +78,8 @@ public final class WeaveLog {
     }
 
     private void post(Event event) {
-        if (!log.isOff() && queue.offer(new Waiting(event, System.nanoTime()))) {
+        if (!log.isOff() && (isWarning(event) || queue.size() < MAX_QUEUED)) {
+            queue.add(new Waiting(event, System.nanoTime()));
             start();
         }
     }
@@ -155,6 +159,6 @@ public final class WeaveLog {
     }
 
     private static boolean isWarning(Event event) {
-        return event.kind().severity().compareTo(Severity.WARN) >= 0;
+        return event.severity().compareTo(Severity.WARN) >= 0;
     }
 }

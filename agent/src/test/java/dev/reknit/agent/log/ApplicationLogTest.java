@@ -43,7 +43,7 @@ class ApplicationLogTest {
 
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly("configuration changed keys=Retry/delay");
+                .containsExactly("configuration changed code=CONFIGURATION_CHANGED keys=Retry/delay");
     }
 
     @Test

@@ -86,15 +86,17 @@ final class Admission {
             monitor.renewed(why, node.startAnew());
         } else {
             monitor.out(
+                    ClusterCode.CLUSTER_REBUILD_BLOCKED,
                     why
-                            + ". It is made anew when the others have a majority without it; if they never will, restore a backup");
+                            + ". It is rebuilt when the others have a majority without it; if they never will, restore a backup");
         }
     }
 
     private void restart() throws IOException {
         if (System.nanoTime() - restartedNanos >= RESTART_NANOS) {
             restartedNanos = System.nanoTime();
-            monitor.out("its server has ended, and is started again; the log of org.apache.ratis says why");
+            monitor.out(
+                    ClusterCode.CLUSTER_SERVER_RESTARTING, "its Raft server stopped; see the log of org.apache.ratis");
             node.start();
         }
     }
@@ -105,7 +107,7 @@ final class Admission {
             membership.apply(leader.peer());
         } catch (Unanswered no) {
             if (no.isFinal()) {
-                monitor.out(no.why());
+                monitor.out(ClusterCode.CLUSTER_ADMISSION_REJECTED, no.why());
             } else {
                 monitor.waiting(no.why());
             }
@@ -118,9 +120,11 @@ final class Admission {
                 monitor.waiting("the first start needs all members");
                 return;
             } else if (!each.configured().equals(own.configured())) {
-                monitor.out("it has the members " + own.configured() + ", and "
-                        + each.peer().name() + " has " + each.configured()
-                        + ". Give all the same list for the first start");
+                monitor.out(
+                        ClusterCode.CLUSTER_MEMBER_LISTS_DIFFER,
+                        "it has the members " + own.configured() + ", and "
+                                + each.peer().name() + " has " + each.configured()
+                                + ". Give all the same list for the first start");
                 return;
             }
         }

@@ -45,7 +45,8 @@ final class Chores implements AutoCloseable {
             return chore.run();
         } catch (IOException | RuntimeException | VirtualMachineError failure) {
             if (closed.getCount() > 0) {
-                monitor.troubled(failure instanceof Unanswered no ? no.why() : failure.toString());
+                monitor.troubled(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(
+                        failure instanceof Unanswered no ? no.why() : failure));
             }
             return true;
         }

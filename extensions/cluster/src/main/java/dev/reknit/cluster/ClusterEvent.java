@@ -1,7 +1,10 @@
 package dev.reknit.cluster;
 
+import dev.reknit.runtime.event.EventCode;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.event.Notice;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Severity;
 
 /** What happens to a member of a cluster. */
@@ -19,7 +22,7 @@ public sealed interface ClusterEvent extends ExtensionEvent {
 
     @Override
     default Severity severity() {
-        return Severity.INFO;
+        return eventCode().severity();
     }
 
     @Override
@@ -31,8 +34,13 @@ public sealed interface ClusterEvent extends ExtensionEvent {
     /** The member has an empty folder, and waits for the others to admit it. */
     record Waiting(String store, String member) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return ClusterCode.CLUSTER_AWAITING_ADMISSION;
+        }
+
+        @Override
         public String message() {
-            return "this member is new, and waits for the others";
+            return eventCode().message();
         }
     }
 
@@ -43,8 +51,13 @@ public sealed interface ClusterEvent extends ExtensionEvent {
      */
     record Elected(String store, String member, String leader) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return ClusterCode.CLUSTER_LEADER_ELECTED;
+        }
+
+        @Override
         public String message() {
-            return "a member was elected to lead";
+            return eventCode().message();
         }
 
         @Override
@@ -57,13 +70,18 @@ public sealed interface ClusterEvent extends ExtensionEvent {
     /** For a while there has been no leader: this member reaches no majority of the others. */
     record WithoutLeader(String store, String member) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return ClusterCode.CLUSTER_NO_LEADER;
+        }
+
+        @Override
         public Severity severity() {
-            return Severity.WARN;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "this member reaches no majority of the others, and refuses calls";
+            return eventCode().message();
         }
     }
 
@@ -74,8 +92,13 @@ public sealed interface ClusterEvent extends ExtensionEvent {
      */
     record Installed(String store, String member, long index) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return ClusterCode.CLUSTER_SNAPSHOT_INSTALLED;
+        }
+
+        @Override
         public String message() {
-            return "this member was far behind, and has got all objects from the leader";
+            return eventCode().message();
         }
 
         @Override
@@ -93,13 +116,18 @@ public sealed interface ClusterEvent extends ExtensionEvent {
      */
     record Stuck(String store, String member, String object, String reason) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return ClusterCode.CLUSTER_OBJECT_STUCK;
+        }
+
+        @Override
         public Severity severity() {
-            return Severity.ERROR;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "an object does not go on in this member, since its version of the program cannot make a call";
+            return eventCode().message();
         }
 
         @Override
@@ -113,13 +141,18 @@ public sealed interface ClusterEvent extends ExtensionEvent {
     /** The call of the entry {@code index} was given up. */
     record Skipped(String store, String member, String object, long index) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return ClusterCode.CLUSTER_CALL_SKIPPED;
+        }
+
+        @Override
         public Severity severity() {
-            return Severity.WARN;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "a call was given up";
+            return eventCode().message();
         }
 
         @Override
@@ -133,13 +166,18 @@ public sealed interface ClusterEvent extends ExtensionEvent {
     /** An object holds something else here than in the others. That came about between the entries {@code after} and {@code before}. */
     record Diverged(String store, String member, String object, long after, long before) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return ClusterCode.CLUSTER_OBJECT_DIVERGED;
+        }
+
+        @Override
         public Severity severity() {
-            return Severity.ERROR;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "an object differs from that of the other members, and stops until it has their state; see that only journaled methods change it, by their arguments alone";
+            return eventCode().message();
         }
 
         @Override
@@ -151,41 +189,51 @@ public sealed interface ClusterEvent extends ExtensionEvent {
         }
     }
 
-    /** An object, or the whole member, is made anew from the others. */
+    /** An object, or the whole member, is rebuilt from the others. */
     record Renewed(String store, String member, String reason) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return Notice.codeIn(reason, ClusterCode.values(), RuntimeCode.APPLICATION_NOTICE);
+        }
+
+        @Override
         public Severity severity() {
-            return Severity.WARN;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "something is made anew from the other members";
+            return eventCode().message();
         }
 
         @Override
         public void fields(Fields to) {
             ClusterEvent.super.fields(to);
-            to.put("reason", reason);
+            Notice.fieldsIn(reason, ClusterCode.values(), "reason", to);
         }
     }
 
-    /** Something needs an operator; {@code reason} has the cure. */
+    /** A condition that needs an operator. The {@link ClusterCode} identifies it. */
     record Troubled(String store, String member, String reason) implements ClusterEvent {
         @Override
+        public EventCode eventCode() {
+            return Notice.codeIn(reason, ClusterCode.values(), RuntimeCode.APPLICATION_NOTICE);
+        }
+
+        @Override
         public Severity severity() {
-            return Severity.WARN;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "this member needs attention";
+            return eventCode().message();
         }
 
         @Override
         public void fields(Fields to) {
             ClusterEvent.super.fields(to);
-            to.put("reason", reason);
+            Notice.fieldsIn(reason, ClusterCode.values(), "reason", to);
         }
     }
 }

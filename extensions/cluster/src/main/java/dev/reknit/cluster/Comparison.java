@@ -170,8 +170,7 @@ final class Comparison {
         if (right.size() <= members / 2
                 && votes.values().stream().mapToInt(List::size).sum() < members) {
             if (votes.size() > 1) {
-                monitor.troubled(Calls.text(object) + " differs between " + votes.values()
-                        + ". Who is right is decided when all members have constructed it, in one version");
+                monitor.troubled(ClusterCode.CLUSTER_DIVERGENCE_UNRESOLVED.with(Calls.text(object), votes.values()));
             }
         } else if (!right.equals(votes.get(here.value()))) {
             state.with(object, ObjectState::diverge);

@@ -3,6 +3,7 @@ package dev.reknit.cluster;
 import dev.reknit.NoQuorumException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.metrics.ClusterMeters;
 import dev.reknit.runtime.store.MemberStatus;
 import dev.reknit.runtime.store.SharedStore.Member;
@@ -146,12 +147,16 @@ final class Monitor {
     }
 
     /** It is not in the group, and somebody has to look. */
-    void out(String why) {
+    void out(ClusterCode code, String why) {
         whyOut.set(why);
-        troubled("it has no vote: " + why);
+        troubled(code.with(why));
     }
 
-    /** Tells of something, unless that was the last thing told. */
+    /** Publishes a notice, unless it repeats the previous one. */
+    void troubled(Notice notice) {
+        troubled(notice.text());
+    }
+
     void troubled(String what) {
         if (!what.equals(trouble.getAndSet(what))) {
             environment.publish(new ClusterEvent.Troubled(store, member, what));
@@ -192,12 +197,18 @@ final class Monitor {
     void mended(Member object, Peer from) {
         meters.repairs().increment();
         environment.publish(new ClusterEvent.Renewed(
-                store, member, Calls.text(object) + " has the state of member " + from.name()));
+                store,
+                member,
+                ClusterCode.CLUSTER_OBJECT_REPAIRED
+                        .with(Calls.text(object), from.name())
+                        .text()));
     }
 
     void renewed(String why, Path aside) {
         meters.repairs().increment();
         environment.publish(new ClusterEvent.Renewed(
-                store, member, "it is a new member, since " + why + "; what it had is in " + aside));
+                store,
+                member,
+                ClusterCode.CLUSTER_MEMBER_REBUILT.with(why, aside).text()));
     }
 }

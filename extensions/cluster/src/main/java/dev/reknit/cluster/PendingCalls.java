@@ -94,7 +94,7 @@ final class PendingCalls implements ReplicatedState.Listener {
 
     @Override
     public void unsaved(Member object, RuntimeException why) {
-        monitor.troubled(Calls.text(object) + " cannot be saved, so all its calls are kept: " + why.getMessage());
+        monitor.troubled(ClusterCode.CLUSTER_OBJECT_NOT_SAVED.with(Calls.text(object), why));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.reknit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.store.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,10 @@ class MembersTest {
         String address = "127.0.0.1:" + TestMember.freePort();
         cluster.object("a").put("bolt", 1);
         Stock fourth = cluster.start("d", "members", MEMBERS + ",d=" + address);
-        assertThat(cluster.member("d").await(ClusterEvent.Troubled.class).reason())
+        assertThat(Events.values(cluster.member("d").await(ClusterEvent.Troubled.class)))
+                .containsEntry("code", "CLUSTER_ADMISSION_REJECTED")
+                .extractingByKey("reason")
+                .asString()
                 .endsWith("reknit cluster PID add d=" + address);
         operator.add("d", address);
         assertThat(fourth.put("bolt", 1)).isEqualTo(2);
@@ -63,7 +67,7 @@ class MembersTest {
         assertThat(cluster.member("b").leader()).isEqualTo("d");
         operator.remove("d");
         assertThat(cluster.member("d").await(ClusterEvent.Renewed.class).reason())
-                .contains("the others have taken it out");
+                .contains("code=CLUSTER_MEMBER_REBUILT", "the others have taken it out");
         assertThat(cluster.object("b").left("bolt")).isEqualTo(2);
         assertThat(operator.getMembers()).extracting(MemberStatus::name).containsExactly("a", "b", "c");
         assertThatThrownBy(() -> operator.lead("d")).hasMessage("Not done: there is no member d; allowed: a, b, c");
@@ -75,7 +79,8 @@ class MembersTest {
         String moved = MEMBERS.replaceAll("c=.*", "c=" + TestMember.freePort());
         try (TestMember twin = new TestMember("c", moved, folder.resolve("twin")).set("secret", secret)) {
             twin.make(Stock.class, "Inventory", "one");
-            assertThat(twin.await(ClusterEvent.Troubled.class).reason()).contains("another program runs as member c=");
+            assertThat(twin.await(ClusterEvent.Troubled.class).reason())
+                    .contains("code=CLUSTER_ADMISSION_REJECTED", "member c=");
             assertThat(cluster.object("c").put("nut", 1)).isEqualTo(1);
         }
         assertThatThrownBy(() -> new TestMember("c", MEMBERS, folder.resolve("c")).start())

@@ -115,7 +115,7 @@ class RestartTest {
         }
         assertThat(cluster.start("c").left(which)).isEqualTo(7);
         assertThat(cluster.member("c").await(ClusterEvent.Renewed.class).reason())
-                .contains("its files are damaged", "replica-c.aside");
+                .contains("code=CLUSTER_MEMBER_REBUILT", "damaged", "replica-c.aside");
     }
 
     @Test

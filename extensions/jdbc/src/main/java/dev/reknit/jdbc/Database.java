@@ -1,7 +1,7 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
@@ -167,8 +167,7 @@ final class Database implements AutoCloseable {
                     throw new IOException(SqlAdvice.on(e), e);
                 }
                 if (pause == TOLD_PAUSE_NANOS) {
-                    String what = "the database does not do what it is asked, and is asked again: " + SqlAdvice.on(e);
-                    environment.publish(new StoreEvent.Noticed(place, what, e));
+                    environment.publish(StoreCode.DATABASE_RETRYING.at(place, SqlAdvice.on(e), e));
                 }
             }
             pause = Math.min(LONGEST_PAUSE_NANOS, Math.max(FIRST_PAUSE_NANOS, 2 * pause));

@@ -4,7 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.sql.Connection;
@@ -82,7 +82,8 @@ class Decisions {
             } catch (IOException e) {
                 String what = "there is no table reknit_decision, and it cannot be created: " + e.getMessage()
                         + ". Atomic methods cannot change this database together with durable objects without it";
-                Environment.current().publish(new StoreEvent.Noticed(known.toString(), what, e));
+                Environment.current()
+                        .publish(StoreCode.DATABASE_DECISION_TABLE_MISSING.at(known, "reknit_decision", e));
                 missing = new StoreException("In " + known + ", " + what + ".", e);
                 throw missing;
             }

@@ -1,5 +1,6 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.io.IOException;
@@ -109,24 +110,20 @@ final class LeaseKeeper {
             for (long each : lost) {
                 HeldLease lease = held.remove(each);
                 if (lease != null) {
-                    tell(
-                            lease,
-                            "another process has it now, " + leases.holder(each)
-                                    + ". Nothing that this one writes there counts any more",
-                            null);
+                    publish(StoreCode.DATABASE_LEASE_LOST.at(lease.place(), leases.holder(each)));
                 }
             }
         } catch (IOException | RuntimeException e) {
             held.values().stream()
                     .findFirst()
-                    .ifPresent(each -> tell(each, "the lease could not be renewed, so another process may take it", e));
+                    .ifPresent(each -> publish(StoreCode.DATABASE_LEASE_RENEWAL_FAILED.at(each.place(), e)));
         }
         if (!held.isEmpty()) {
             renewLater();
         }
     }
 
-    private void tell(HeldLease lease, String what, @Nullable Exception failure) {
-        leases.database().environment().publish(new StoreEvent.Noticed(lease.place(), what, failure));
+    private void publish(StoreEvent event) {
+        leases.database().environment().publish(event);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -206,8 +206,7 @@ class JdbcFolderTest {
             assertThat(numbers(next)).containsExactly(1, 2, 4);
         }
         database.time.advance(Duration.ofSeconds(3));
-        assertThat(database.events.of(StoreEvent.Noticed.class))
-                .anySatisfy(each -> assertThat(each.what()).contains("another process has it now"));
+        assertThat(database.events.codes()).contains("DATABASE_LEASE_LOST");
     }
 
     /** A store is used, and each call that returns is counted. */
@@ -270,9 +269,9 @@ class JdbcFolderTest {
             append(store, 1);
             assertThat(numbers(store)).containsExactly(1);
         }
-        assertThat(database.events.of(StoreEvent.Noticed.class))
-                .singleElement()
-                .satisfies(each -> assertThat(each.what()).contains("no connection is free"));
+        assertThat(database.events.valuesOf(StoreCode.DATABASE_RETRYING).get("reason"))
+                .asString()
+                .contains("no connection is free");
     }
 
     @Test

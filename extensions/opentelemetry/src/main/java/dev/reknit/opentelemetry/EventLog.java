@@ -3,6 +3,7 @@ package dev.reknit.opentelemetry;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Event.AttemptBegan;
 import dev.reknit.runtime.event.Event.AttemptEnded;
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
 import io.opentelemetry.api.OpenTelemetry;
@@ -54,7 +55,7 @@ final class EventLog implements OccurrenceListener {
                 .setSeverity(severity(event))
                 .setSeverityText(event.severity().name())
                 .setBody(event.message());
-        event.fields((name, value) -> {
+        Events.fields(event, (name, value) -> {
             if (value instanceof Long || value instanceof Integer) {
                 record.setAttribute("reknit." + name, ((Number) value).longValue());
             } else {

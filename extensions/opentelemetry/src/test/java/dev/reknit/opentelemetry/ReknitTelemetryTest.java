@@ -120,6 +120,9 @@ class ReknitTelemetryTest {
         assertThat(records)
                 .extracting(each -> each.getEventName())
                 .containsExactly("reknit.retry.attempt_failed", "reknit.retry.call_recovered");
+        assertThat(records)
+                .extracting(each -> each.getAttributes().get(AttributeKey.stringKey("reknit.code")))
+                .containsExactly("ATTEMPT_FAILED", "CALL_RECOVERED");
         assertThat(records.get(0).getSpanContext().getSpanId())
                 .isEqualTo(SDK.getSpans().get(3).getSpanId());
         assertThat(records.get(0).getAttributes().get(AttributeKey.stringKey("exception.type")))

@@ -1,6 +1,7 @@
 package dev.reknit.spring;
 
 import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.MethodGuard;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -10,8 +11,6 @@ import java.util.Map;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -23,7 +22,6 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
  * woven. Methods belong to the application's interface, also those that it inherits, such as {@code save}.
  */
 final class ClientGuards implements BeanPostProcessor {
-    private static final Logger LOG = LoggerFactory.getLogger("reknit.weave");
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
@@ -91,11 +89,11 @@ final class ClientGuards implements BeanPostProcessor {
     private static void warnOfPublisher(Class<?> client, Method method) {
         if (method.getReturnType().getName().startsWith("reactor.core.")
                 && GuardedInvocation.find(client, method).deferred() == null) {
-            LOG.warn(
-                    "{}.{} returns a {}, whose work is not guarded: add the dependency dev.reknit:reknit-reactor",
-                    client.getName(),
-                    method.getName(),
-                    method.getReturnType().getSimpleName());
+            Environment.system()
+                    .publish(SpringCode.SPRING_REACTOR_MISSING.with(
+                            client.getName(),
+                            method.getName(),
+                            method.getReturnType().getSimpleName()));
         }
     }
 }

@@ -7,8 +7,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -35,7 +33,6 @@ public final class ReknitApplication
     static final String BEAN = "reknitApplication";
 
     private static final String CHANGED = "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
-    private static final Logger LOG = LoggerFactory.getLogger("reknit.config");
 
     /** The one that counts is the last. Guards itself, and the settings and tests of each. */
     private static final Deque<ReknitApplication> ALIVE = new ArrayDeque<>();
@@ -106,7 +103,7 @@ public final class ReknitApplication
         try {
             takeOver(checked());
         } catch (SettingException wrong) {
-            LOG.error("The changed settings are not applied, those before stay in force: {}", wrong.getMessage());
+            Environment.system().publish(SpringCode.SPRING_REFRESH_REJECTED.with(wrong.getMessage()));
         }
     }
 

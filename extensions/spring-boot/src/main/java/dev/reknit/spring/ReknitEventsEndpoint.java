@@ -1,10 +1,10 @@
 package dev.reknit.spring;
 
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.Site;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -36,6 +36,7 @@ public final class ReknitEventsEndpoint {
      * An event.
      *
      * @param call the number of the call, the same for all its events; 0 for none
+     * @param values the fields, beginning with {@code code}
      */
     public record Shown(
             Instant time,
@@ -52,14 +53,30 @@ public final class ReknitEventsEndpoint {
      * @param method the method as the log or a meter shows it, or the beginning; null for all
      * @param since none before this moment; null for all
      */
-    @ReadOperation
     public Map<String, List<Shown>> events(
             SecurityContext security, @Nullable String topic, @Nullable String method, @Nullable Instant since) {
+        return events(security, topic, method, since, null);
+    }
+
+    /**
+     * Returns the latest events that match all given filters, oldest first.
+     *
+     * @param code such as {@code BACKUP_FAILED}; null for all
+     */
+    @ReadOperation
+    public Map<String, List<Shown>> events(
+            SecurityContext security,
+            @Nullable String topic,
+            @Nullable String method,
+            @Nullable Instant since,
+            @Nullable String code) {
         boolean shown = seesAll.test(security);
         return Map.of(
                 "events",
                 events.all().stream()
                         .filter(each -> topic == null || each.event().topic().equals(topic))
+                        .filter(each ->
+                                code == null || each.event().eventCode().name().equals(code))
                         .filter(each -> method == null || isAt(each.event().site(), method))
                         .filter(each -> since == null || !each.time().isBefore(since))
                         .map(each -> show(each, shown))
@@ -74,7 +91,8 @@ public final class ReknitEventsEndpoint {
 
     private static Shown show(Occurrence occurrence, boolean all) {
         Event event = occurrence.event();
-        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        Map<String, @Nullable Object> values = Events.values(event);
+        // Overwrites every value but the code, which is never hidden.
         event.fields((name, value) -> values.put(name, show(name, value, all || isOwnReason(event, name, value))));
         return new Shown(
                 occurrence.time(),

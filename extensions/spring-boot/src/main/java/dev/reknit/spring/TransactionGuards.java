@@ -1,6 +1,7 @@
 package dev.reknit.spring;
 
 import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.MethodGuard;
 import dev.reknit.spring.ReknitProperties.Transactions;
@@ -14,8 +15,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInvocation;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
@@ -32,8 +31,6 @@ import org.springframework.util.ReflectionUtils;
 final class TransactionGuards implements BeanPostProcessor {
     /** By its name, since not every application has transactions. */
     private static final String ADVICE = "org.springframework.transaction.interceptor.TransactionInterceptor";
-
-    private static final Logger LOG = LoggerFactory.getLogger("reknit.weave");
 
     private final Transactions wanted;
 
@@ -93,10 +90,8 @@ final class TransactionGuards implements BeanPostProcessor {
             if (declared.isWoven()) {
                 found.add(each);
             } else if (WeavingCheck.isByAspectJ(each.getDeclaringClass())) {
-                LOG.warn(
-                        "The attempts of {}.{} share one transaction, since AspectJ has woven it: put the policies on its caller, or set reknit.transactions = around",
-                        target.getName(),
-                        each.getName());
+                Environment.system()
+                        .publish(SpringCode.SPRING_TRANSACTION_SHARED.with(target.getName(), each.getName()));
             }
         }
         return found;

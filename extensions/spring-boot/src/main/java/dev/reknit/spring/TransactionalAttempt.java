@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.aop.Advice;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
@@ -29,7 +27,6 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * alone would commit after a checked exception, though a retry follows, and after the caller was told that the time is up.
  */
 final class TransactionalAttempt implements Invoker {
-    private static final Logger LOG = LoggerFactory.getLogger("reknit.retry");
 
     private final GuardedMethod method;
     private final boolean timed;
@@ -85,9 +82,7 @@ final class TransactionalAttempt implements Invoker {
         if (status.isNewTransaction() || status.hasSavepoint()) {
             status.setRollbackOnly();
         } else if (status.hasTransaction() && !warned.getAndSet(true)) {
-            LOG.warn(
-                    "An attempt of {} has failed in the transaction of its caller, which no retry or fallback can mend: put the policies on the method that begins it, or write propagation = REQUIRES_NEW",
-                    method.site());
+            Environment.system().publish(SpringCode.SPRING_CALLER_TRANSACTION_FAILED.with(method.site()));
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.Environment;
 import dev.reknit.spring.ReknitProperties.Check;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -16,8 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.util.ClassUtils;
@@ -47,7 +46,6 @@ final class WeavingCheck implements SmartInitializingSingleton {
             reknit.weaving.check = off switches this check off.""".formatted(Objects.requireNonNullElse(
             WeavingCheck.class.getPackage().getImplementationVersion(), "THAT OF THE STARTER"));
 
-    private static final Logger LOG = LoggerFactory.getLogger("reknit.weave");
     private static final String WOVEN = "reknit$";
     private static final List<Class<? extends Annotation>> OF_STATE =
             List.of(Checkpointed.class, Journaled.class, Atomic.class, Replicated.class);
@@ -83,7 +81,9 @@ final class WeavingCheck implements SmartInitializingSingleton {
         if (check == Check.FAIL) {
             throw new NotWovenException(found);
         }
-        LOG.warn("{} {}", found, CURE);
+        Environment.system()
+                .publish(SpringCode.SPRING_BEANS_NOT_WOVEN.with(
+                        String.join(", ", unwoven), CURE.strip().replaceAll("\\s+", " ")));
     }
 
     private static boolean isNotWoven(Class<?> type) {

@@ -205,8 +205,9 @@ class ShopTest {
         assertThat(get("reknit"))
                 .contains("{\"attribute\":\"maxRetries\",\"value\":\"4\",\"from\":"
                         + "\"reknit.defaults.retry.max-retries in shop.yml:6\"}");
+        assertThat(get("reknitevents?code=GAVE_UP")).contains("GAVE_UP").doesNotContain("ATTEMPT_FAILED");
         assertThat(get("reknitevents?topic=retry&method=ShopTest$Prices.fetch"))
-                .contains("\"message\":\"gave up\"", "\"failure\":\"java.io.IOException\"", "\"attempts\":5")
+                .contains("\"code\":\"GAVE_UP\"", "\"failure\":\"java.io.IOException\"", "\"attempts\":5")
                 .doesNotContain("geheim");
         assertThat(
                         get(

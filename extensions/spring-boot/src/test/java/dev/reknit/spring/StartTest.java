@@ -87,7 +87,9 @@ class StartTest {
         assertThat(starts()).isTrue();
 
         assertThat(output)
-                .contains("not woven: " + Mirror.class.getName(), "<artifactId>reknit-maven-plugin</artifactId>");
+                .contains(
+                        "code=SPRING_BEANS_NOT_WOVEN beans=" + Mirror.class.getName(),
+                        "<artifactId>reknit-maven-plugin</artifactId>");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -16,8 +18,8 @@ final class BrokenListeners implements BiConsumer<Object, Throwable> {
     public void accept(Object listener, Throwable failure) {
         if (REPORTED.add(listener.getClass().getName())) {
             // The log itself may be what is broken, so this does not go through it.
-            System.err.println("reknit: listener " + listener.getClass().getName()
-                    + " failed; it is told of more, and its further failures are not reported: " + failure);
+            ErrorStream.print(
+                    RuntimeCode.LISTENER_FAILED.with(listener.getClass().getName(), failure));
         }
     }
 }

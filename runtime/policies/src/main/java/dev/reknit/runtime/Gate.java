@@ -2,6 +2,7 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -341,8 +342,9 @@ public final class Gate {
                     .publish(new Event.PolicyWithoutEffect(
                             taken.method().site(),
                             String.join(", ", taken.plan().names()),
-                            "guards only the call itself: it returned a "
-                                    + result.getClass().getName() + ", which does its work later; " + cure));
+                            RuntimeCode.DEFERRED_RESULT_UNGUARDED
+                                    .with(result.getClass().getName(), cure)
+                                    .text()));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -70,7 +72,7 @@ final class Observers {
                 }
             }
         } catch (Throwable failure) {
-            System.err.println("reknit: the program is not observed (JMX and exporters of numbers): " + failure);
+            ErrorStream.print(RuntimeCode.MONITORING_START_FAILED.with(failure));
         }
     }
 
@@ -89,7 +91,7 @@ final class Observers {
                     found.add(next.get());
                 }
             } catch (ServiceConfigurationError | LinkageError broken) {
-                System.err.println("reknit: an Observer is left out: " + broken);
+                ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with("Observer", broken));
             }
         }
     }
@@ -102,8 +104,7 @@ final class Observers {
                 try {
                     each.observe(environment);
                 } catch (Throwable failure) {
-                    System.err.println(
-                            "reknit: " + name + " does not observe the program, since it failed: " + failure);
+                    ErrorStream.print(RuntimeCode.OBSERVER_FAILED.with(name, failure));
                 }
             };
             Daemons.create("reknit-observer " + name, task).start();

@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -69,7 +71,7 @@ public final class Parts {
                     parts.add(other);
                 }
             } catch (ServiceConfigurationError | LinkageError broken) {
-                System.err.println("reknit: a " + kind.getSimpleName() + " is left out: " + broken);
+                ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with(kind.getSimpleName(), broken));
             }
         }
     }

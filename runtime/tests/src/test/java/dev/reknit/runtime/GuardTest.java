@@ -15,6 +15,7 @@ import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.runtime.event.ConfigurationEvent;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.metrics.Meter;
@@ -143,8 +144,9 @@ class GuardTest {
                 .isEqualTo(new Event.PolicyWithoutEffect(
                         new Site(GuardTest.class, "prices"),
                         "Retry",
-                        "guards only the call itself: it returned a java.util.concurrent.CompletableFuture, which does its"
-                                + " work later; use Guard.stage"));
+                        RuntimeCode.DEFERRED_RESULT_UNGUARDED
+                                .with("java.util.concurrent.CompletableFuture", "use Guard.stage")
+                                .text()));
     }
 
     @Test
@@ -152,8 +154,8 @@ class GuardTest {
         Guard guard = Guard.of("prices", retry());
         FutureTask<String> task = guard.call(() -> new FutureTask<>(() -> "done"));
         assertThat(task).isNotDone();
-        assertThat(events.only(Event.PolicyWithoutEffect.class).reason())
-                .endsWith("; make it a CompletionStage, and use Guard.stage");
+        assertThat(events.valuesOf(RuntimeCode.DEFERRED_RESULT_UNGUARDED))
+                .containsEntry("fix", "make it a CompletionStage, and use Guard.stage");
     }
 
     @Test

@@ -155,7 +155,7 @@ class TakeoverTest {
         ledger.book("within the limit");
         first.skippedNanos.set(TimeUnit.HOURS.toNanos(1));
         var beyond = CompletableFuture.runAsync(() -> ledger.book("beyond"));
-        await(() -> first.notices.stream().anyMatch(each -> each.contains("cannot be shipped")));
+        await(() -> first.notices.stream().anyMatch(each -> each.contains("code=SHIPPING_INTERRUPTED")));
         assertThat(beyond).isNotDone();
         link("site");
         beyond.get();
@@ -338,7 +338,8 @@ class TakeoverTest {
         Program second = start("second", "encryption=file:" + keys, "backup.to=" + at("new"), "backup.atEnd=on");
         ledger(second).book("more");
         second.close();
-        assertThat(second.notices).anyMatch(each -> each.contains("those of another folder"));
+        assertThat(second.notices)
+                .anyMatch(each -> each.contains("code=SHIPPING_BACKUPS_FAILED") && each.contains("another folder"));
         reknit(0, "standby", at("site"), "--backups", at("fetched"), "--once");
         reknit(0, "restore", at("fetched"), "--to", at("restored"), "--key-file", keys);
         assertThat(ledger(start("restored", "encryption=file:" + keys, "ship.to=" + at("another")))

@@ -129,8 +129,8 @@ abstract class GuardedShopTests extends ShopTests {
             lock(other, "chair");
             stock = shop.send("GET", "/products/chair/stock");
             if (way.guardsDriver()) {
-                Waiting.until(() -> logged(
-                        "INFO|reknit.retry|attempt failed, trying again method=PgPreparedStatement.executeQuery()"));
+                Waiting.until(() ->
+                        logged("INFO|reknit.retry|", "code=ATTEMPT_FAILED method=PgPreparedStatement.executeQuery()"));
                 assertThat(stock).isNotDone();
             } else {
                 assertThat(stock.join()).isEqualTo(expected);
@@ -150,8 +150,7 @@ abstract class GuardedShopTests extends ShopTests {
     void events_areInTheLogOfTheApplication() {
         shop.failing("quote", 1);
         shop.get("/quotes/lamp");
-        Waiting.until(
-                () -> logged("INFO|reknit.retry|attempt failed, trying again method=PriceController.quote(String)"));
+        Waiting.until(() -> logged("INFO|reknit.retry|", "code=ATTEMPT_FAILED method=PriceController.quote(String)"));
     }
 
     @Test
@@ -162,7 +161,7 @@ abstract class GuardedShopTests extends ShopTests {
         Files.writeString(file, "com.acme.shop.PriceController/offer/Retry/maxRetries = 5\n");
         Waiting.until(() -> offer() == 200);
         assertThat(shop.calls("offer")).isEqualTo(4);
-        Waiting.until(() -> logged("INFO|reknit.config|configuration changed"));
+        Waiting.until(() -> logged("INFO|reknit.config|", "code=CONFIGURATION_CHANGED"));
 
         Files.delete(file);
         Waiting.until(() -> offer() == 502);
@@ -184,14 +183,14 @@ abstract class GuardedShopTests extends ShopTests {
         try {
             assertThat(shop.get("/products/lamp/name")).isEqualTo(new Answer(200, "Desk lamp"));
             order = shop.send("POST", "/orders/sofa");
-            Waiting.until(() ->
-                    logged("INFO|reknit.retry|attempt failed, trying again method=OrderController.place(String)"));
+            Waiting.until(
+                    () -> logged("INFO|reknit.retry|", "code=ATTEMPT_FAILED method=OrderController.place(String)"));
         } finally {
             postgres.start();
         }
         assertThat(order.join().status()).isEqualTo(201);
         assertThat(shop.get("/orders/sofa/count")).isEqualTo(new Answer(200, "2"));
-        assertThat(logged("INFO|reknit.fallback|fallback used method=Catalog.name(String)"))
+        assertThat(logged("INFO|reknit.fallback|", "code=FALLBACK_USED method=Catalog.name(String)"))
                 .isTrue();
     }
 

@@ -6,6 +6,7 @@ import com.acme.shop.Application.Answer;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -50,8 +51,11 @@ abstract class ShopTests {
         }
     }
 
-    boolean logged(String beginning) {
-        return shop.out().lines().anyMatch(each -> each.startsWith("shop|" + beginning));
+    boolean logged(String beginning, String... parts) {
+        return shop.out()
+                .lines()
+                .anyMatch(each ->
+                        each.startsWith("shop|" + beginning) && Stream.of(parts).allMatch(each::contains));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.Atomic;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
 import java.util.Set;
@@ -70,6 +71,7 @@ final class AtomicCheck implements Check {
         });
         if (!threads.isEmpty()) {
             problems.warning(
+                    WeaveCode.ATOMIC_THREADS_EXCLUDED,
                     subject,
                     "hands work to other threads by " + String.join(", ", threads)
                             + ", which do not take part: what they change stays if the call fails, and they wait for the objects that it"
@@ -77,6 +79,7 @@ final class AtomicCheck implements Check {
         }
         if (!databases.isEmpty() && subject.types().index().find(JOINS).isEmpty()) {
             problems.warning(
+                    WeaveCode.ATOMIC_DATABASE_EXCLUDED,
                     subject,
                     "changes a database by " + String.join(", ", databases)
                             + ", which commits by itself; have it take part by an AtomicDataSource of reknit-jdbc, or change it when the call"

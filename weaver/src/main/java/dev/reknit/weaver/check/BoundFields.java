@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class BoundFields extends MethodVisitor {
                 member -> member.startsWith("<init>") ? new BoundFields(at, bound) : null);
         for (String each : bound) {
             problems.warning(
+                    WeaveCode.STATE_BINDING_LOST,
                     at,
                     "has a constructor that binds something to the object in " + each
                             + ", which recovery replaces, so that what goes to the first one is lost; make the field final, or"

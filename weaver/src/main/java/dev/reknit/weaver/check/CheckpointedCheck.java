@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.Ephemeral;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.FieldModel;
@@ -96,6 +97,7 @@ final class CheckpointedCheck implements Check {
         Set<String> written = State.written(subject.type(), method);
         if (!written.isEmpty()) {
             problems.warning(
+                    WeaveCode.WRITE_NOT_JOURNALED,
                     subject,
                     "writes " + String.join(", ", written)
                             + ", and is not @Journaled as others are: what it changes is not safe when it returns,"

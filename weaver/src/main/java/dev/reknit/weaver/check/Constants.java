@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
@@ -54,12 +55,14 @@ final class Constants {
         }
         if (!isEnum && !type.fields().stream().filter(State::has).allMatch(FieldModel::isFinal)) {
             problems.warning(
+                    WeaveCode.STATE_CONSTANT_COPIED,
                     durable,
                     "may refer to " + constant
                             + ", which comes back as a copy, since its class has fields that are not final;"
                             + " do not compare it by ==, and use null or a field of the durable object in its place");
         } else if (findChanging()) {
             problems.warning(
+                    WeaveCode.STATE_CONSTANT_MUTABLE,
                     durable,
                     "may refer to " + constant + ", of which only the name is saved, so that changes of "
                             + String.join(", ", changing)

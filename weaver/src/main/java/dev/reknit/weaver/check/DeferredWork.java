@@ -3,6 +3,7 @@ package dev.reknit.weaver.check;
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.FutureInterface;
 import dev.reknit.runtime.LaterWork;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
@@ -63,6 +64,7 @@ public final class DeferredWork {
         String cure = cure(result.getInternalName(), at.types());
         if (!cure.isEmpty() && !isGuarded(method, at.index())) {
             problems.warning(
+                    WeaveCode.METHOD_DEFERS_WORK,
                     at,
                     "guards only the call itself: it returns " + result.getClassName() + ", which does its work later; "
                             + cure);

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,12 +38,14 @@ final class FileChanges {
         if (changes.isEmpty()) {
             if (!possible.isEmpty()) {
                 problems.warning(
+                        WeaveCode.ATOMIC_FILES_EXCLUDED,
                         subject,
                         "may change files by " + String.join(", ", possible)
                                 + ", which do not take part: they stay as they are if the call fails; change them when it has returned");
             }
         } else if (subject.hasPolicy(BACKED_UP)) {
             problems.warning(
+                    WeaveCode.ATOMIC_FILES_EXCLUDED,
                     subject,
                     "changes files by " + String.join(", ", changes)
                             + ", which @BackedUp puts back if the call fails, but not if the process ends in it; where that matters, use an Outbox");

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
@@ -28,6 +29,7 @@ final class GivenObjects {
                     && isGiven(each)
                     && mayChange(at, Type.getType(each.descriptor()), each.isFinal())) {
                 problems.warning(
+                        WeaveCode.STATE_ARGUMENT_OVERWRITTEN,
                         at,
                         "keeps in " + each.name()
                                 + " what its constructor is given, and recovery makes that what it was when it was saved; mark"

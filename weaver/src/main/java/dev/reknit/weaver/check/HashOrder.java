@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
@@ -42,6 +43,7 @@ final class HashOrder {
         }
         if (!fields.isEmpty() && calls(subject, TYPES, ITERATIONS) && makesTable(subject)) {
             problems.warning(
+                    WeaveCode.REPLAY_ORDER_UNSTABLE,
                     subject,
                     "may go through " + String.join(", ", fields)
                             + ", whose keys have no hashCode of their own, so that a HashMap or HashSet has another order in each process:"

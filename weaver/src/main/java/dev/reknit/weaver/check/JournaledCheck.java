@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.Journaled;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
@@ -59,6 +60,7 @@ final class JournaledCheck implements Check {
     private static void warnOfOutside(Subject subject, Problems problems) {
         for (String each : Outside.places(subject)) {
             problems.warning(
+                    WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
                     subject,
                     "reaches " + each
                             + ", and does so again when the call is run again after a crash; let the caller do that, or use an Outbox");
@@ -75,6 +77,7 @@ final class JournaledCheck implements Check {
         });
         if (!fields.isEmpty()) {
             problems.warning(
+                    WeaveCode.REPLAY_USES_UNSAVED_FIELD,
                     subject,
                     "uses what is not saved (" + String.join(", ", fields)
                             + "), and does so again when the call is run again after a crash, before"
@@ -130,6 +133,7 @@ final class JournaledCheck implements Check {
 
     static void warnOfSource(Subject subject, String source, Problems problems) {
         problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
                 subject,
                 "asks " + source
                         + ", which gives something else when the call is run again; let the caller ask, and pass"

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param found the value found; null where the annotation as such is wrong
  * @param allowed the values allowed; null where none are
  * @param message what is wrong and how to mend it, one sentence without the place
+ * @param code identifies a warning in the log of the agent; null for errors, and for warnings that only builds report
  */
 public record Problem(
         Severity severity,
@@ -20,7 +22,20 @@ public record Problem(
         String attribute,
         @Nullable String found,
         @Nullable String allowed,
-        String message) {
+        String message,
+        @Nullable WeaveCode code) {
+
+    /** Creates a problem without a code. */
+    public Problem(
+            Severity severity,
+            String className,
+            String member,
+            String attribute,
+            @Nullable String found,
+            @Nullable String allowed,
+            String message) {
+        this(severity, className, member, attribute, found, allowed, message, null);
+    }
 
     /** How bad a problem is. */
     public enum Severity {
@@ -45,12 +60,19 @@ public record Problem(
         return severity == Severity.WARNING
                 ? this
                 : new Problem(
-                        Severity.WARNING, className, member, attribute, found, allowed, "not applied: " + message);
+                        Severity.WARNING,
+                        className,
+                        member,
+                        attribute,
+                        found,
+                        allowed,
+                        "not applied: " + message,
+                        WeaveCode.ANNOTATION_NOT_APPLIED);
     }
 
     /** The same, of an annotation that a rule added. */
     public Problem by(String rule) {
-        return new Problem(severity, className, member, attribute, found, allowed, rule + ": " + message);
+        return new Problem(severity, className, member, attribute, found, allowed, rule + ": " + message, code);
     }
 
     /** The whole problem on one line. */

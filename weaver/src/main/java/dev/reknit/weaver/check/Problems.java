@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.event.WeaveCode;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,18 +13,19 @@ public final class Problems {
 
     /** Adds an error about an attribute's value, which is given as the class file has it. */
     public void error(Subject at, String attribute, @Nullable Object found, @Nullable String allowed, String message) {
-        add(Problem.Severity.ERROR, at, attribute, found == null ? null : Display.value(found), allowed, message);
+        add(Problem.Severity.ERROR, null, at, attribute, found == null ? null : Display.value(found), allowed, message);
     }
 
     /** Adds an error about the annotation as such. */
     public void error(Subject at, String message) {
-        add(Problem.Severity.ERROR, at, "", null, null, message);
+        add(Problem.Severity.ERROR, null, at, "", null, null, message);
     }
 
     /** Adds an error about a value that is out of range. */
     void error(Subject at, Violation violation) {
         add(
                 Problem.Severity.ERROR,
+                null,
                 at,
                 violation.attribute(),
                 violation.found(),
@@ -31,18 +33,28 @@ public final class Problems {
                 "is out of range");
     }
 
-    /** Adds a warning. */
+    /** Adds a warning that only builds and the weave report show. One about durable state needs a code. */
     public void warning(Subject at, String message) {
-        add(Problem.Severity.WARNING, at, "", null, null, message);
+        add(Problem.Severity.WARNING, null, at, "", null, null, message);
     }
 
-    /** Adds a warning about an attribute's value. */
+    /** Adds a warning that the agent can log. */
+    public void warning(WeaveCode code, Subject at, String message) {
+        add(Problem.Severity.WARNING, code, at, "", null, null, message);
+    }
+
+    /** Adds a warning that an attribute's value is ineffective. */
     public void warning(Subject at, String attribute, Object found, String message) {
-        add(Problem.Severity.WARNING, at, attribute, Display.value(found), null, message);
+        warning(WeaveCode.ATTRIBUTE_INEFFECTIVE, at, attribute, found, message);
+    }
+
+    void warning(WeaveCode code, Subject at, String attribute, Object found, String message) {
+        add(Problem.Severity.WARNING, code, at, attribute, Display.value(found), null, message);
     }
 
     private void add(
             Problem.Severity severity,
+            @Nullable WeaveCode code,
             Subject at,
             String attribute,
             @Nullable String found,
@@ -56,7 +68,8 @@ public final class Problems {
                 attribute.isEmpty() ? name : name + "." + attribute,
                 found,
                 allowed,
-                message));
+                message,
+                code));
     }
 
     /** Whether any problem is an error. */

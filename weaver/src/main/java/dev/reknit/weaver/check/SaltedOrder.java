@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.CodeUses;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,7 @@ final class SaltedOrder {
                         subject.index(), type, member -> members.contains(member) ? order.new Iterations() : null));
         if (!order.found.isEmpty()) {
             problems.warning(
+                    WeaveCode.REPLAY_ORDER_UNSTABLE,
                     subject,
                     "goes through " + String.join(", ", order.found)
                             + ": a Set.of or Map.of has another order in each process, so the call is saved as values, and replicas may differ; use a"

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.CapturableTypes.Verdict;
@@ -49,7 +50,7 @@ final class StateWalk {
             if (certain) {
                 problems.error(at, message);
             } else {
-                problems.warning(at, message);
+                problems.warning(WeaveCode.STATE_MAY_HOLD_LAMBDA, at, message);
             }
         }
     }

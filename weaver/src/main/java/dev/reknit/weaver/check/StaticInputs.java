@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -57,6 +58,7 @@ final class StaticInputs {
                 }
                 if (each.isField() && isChangingStatic(at, each)) {
                     problems.warning(
+                            WeaveCode.REPLAY_INPUT_UNRECORDED,
                             at,
                             "uses the static field " + Surroundings.simpleName(each.owner()) + "." + each.name()
                                     + ", which is no part of the object and may hold something else when the call is run again; make it a field of"
@@ -77,6 +79,7 @@ final class StaticInputs {
 
     private static void warnOfProperty(Subject at, String reader, Problems problems) {
         problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
                 "reads a system property in " + Surroundings.simpleName(reader)
                         + ", which may be another when the call is run again; let the caller read it, and pass what it got");
@@ -84,6 +87,7 @@ final class StaticInputs {
 
     private static void warnOfThreads(Subject at, Set<String> threads, String input, Problems problems) {
         problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
                 "asks for " + input + ", and hands work to other threads by " + String.join(", ", threads)
                         + ". What those get is not recorded, and is something else when the call is run again; ask in this thread");
@@ -93,6 +97,7 @@ final class StaticInputs {
         String type = Surroundings.simpleName(use.owner());
         String used = use.name().equals("<init>") ? "new " + type : type + "." + use.name();
         problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
                 "uses " + used + (use.isField() ? "" : "(…)") + ", which may ask for " + input
                         + ". Libraries are not recorded, so it may give something else when the call is run again; let the caller ask,"

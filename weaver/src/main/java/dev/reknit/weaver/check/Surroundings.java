@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.CodeUses.Use;
@@ -8,7 +9,7 @@ import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -27,7 +28,7 @@ final class Surroundings {
     private final CodeUses code;
     private final Queue<Use> ahead = new ArrayDeque<>();
     private final Set<Use> seen = new HashSet<>();
-    private final Set<String> found = new LinkedHashSet<>();
+    private final Map<String, WeaveCode> found = new LinkedHashMap<>();
 
     /** Is told of calls of the platform's methods. */
     @FunctionalInterface
@@ -69,7 +70,7 @@ final class Surroundings {
     static void check(Subject subject, Problems problems) {
         Surroundings of = new Surroundings(subject, NOBODY, field -> {});
         of.walk();
-        of.found.forEach(each -> problems.warning(subject, each));
+        of.found.forEach((message, code) -> problems.warning(code, subject, message));
     }
 
     private void walk() {
@@ -88,9 +89,10 @@ final class Surroundings {
 
     private void look(Use use, String from) {
         if (use.owner().equals("java/lang/Object") && use.name().equals("wait")) {
-            found.add(
+            found.put(
                     "calls wait(), and keeps out the journaled calls on the object that could notify it; wait before, in a method that is"
-                            + " not journaled");
+                            + " not journaled",
+                    WeaveCode.JOURNALED_METHOD_WAITS);
         }
         if (RawClassFile.isPlatform(use.owner())) {
             if (!use.isField()) {
@@ -125,16 +127,20 @@ final class Surroundings {
         }
         String name = simpleName(use.owner());
         if (use.name().equals("<init>")) {
-            found.add("constructs a " + name
-                    + ", another durable object, which may be there already, or deleted, when the call is run again; let the caller construct"
-                    + " it, or use an @Atomic method");
+            found.put(
+                    "constructs a " + name
+                            + ", another durable object, which may be there already, or deleted, when the call is run again; let the caller construct"
+                            + " it, or use an @Atomic method",
+                    WeaveCode.REPLAY_USES_OTHER_OBJECT);
         } else if (!use.isField()
                 || owner.field(use.name())
                         .filter(each -> !each.isStatic() && each.annotation(KEY).isEmpty())
                         .isPresent()) {
-            found.add((use.isField() ? "uses " : "calls ") + name + "." + use.name() + (use.isField() ? "" : "(…)")
-                    + ", of another durable object, which may answer otherwise, or change twice, when the call is run again; let the caller ask, and"
-                    + " pass what it got, or change both in an @Atomic method");
+            found.put(
+                    (use.isField() ? "uses " : "calls ") + name + "." + use.name() + (use.isField() ? "" : "(…)")
+                            + ", of another durable object, which may answer otherwise, or change twice, when the call is run again; let the caller ask, and"
+                            + " pass what it got, or change both in an @Atomic method",
+                    WeaveCode.REPLAY_USES_OTHER_OBJECT);
         }
     }
 

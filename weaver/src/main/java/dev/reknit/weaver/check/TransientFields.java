@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
@@ -32,6 +33,7 @@ final class TransientFields {
             Set<String> unset = unset(part);
             if (!unset.isEmpty() && !DurableCheck.isDurable(part) && isMadeAnew(each, durable.type(), types)) {
                 problems.warning(
+                        WeaveCode.STATE_TRANSIENT_UNSET,
                         durable,
                         "may refer to a " + each.binaryName()
                                 + ", which comes back without its constructor, and so without "

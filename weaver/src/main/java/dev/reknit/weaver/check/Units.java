@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.util.List;
 
@@ -16,6 +17,7 @@ final class Units {
         if (values.isWritten(unit) && !isAnyWritten(values, amounts)) {
             String amount = amounts.get(0);
             problems.warning(
+                    WeaveCode.ATTRIBUTE_UNIT_WITHOUT_VALUE,
                     subject,
                     unit,
                     values.value(unit),

@@ -6,6 +6,7 @@ import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.config.Validity;
 import dev.reknit.runtime.config.Values;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Checks;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
@@ -232,7 +233,8 @@ public final class Configured {
                 attribute,
                 null,
                 null,
-                String.valueOf(refused.getMessage()));
+                String.valueOf(refused.getMessage()),
+                refused.isDoubtful() ? WeaveCode.ATTRIBUTE_VALUE_AMBIGUOUS : null);
     }
 
     private static Problem withOrigin(Problem problem, Map<String, Setting> set) {
@@ -247,7 +249,8 @@ public final class Configured {
                 problem.attribute(),
                 problem.found(),
                 problem.allowed(),
-                problem.message() + ", with " + origins);
+                problem.message() + ", with " + origins,
+                problem.code());
     }
 
     /** The policies that can be configured. */

@@ -4,6 +4,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Checks;
 import dev.reknit.weaver.check.DeferredWork;
 import dev.reknit.weaver.check.Problem;
@@ -99,7 +100,8 @@ public final class Selection {
             if (found.isPresent()) {
                 AnnotationValues values = new AnnotationValues(guard.annotation(), found.get());
                 Problems passedOver = new Problems();
-                passedOver.warning(new Subject(type, null, null, values, index), MADE);
+                passedOver.warning(
+                        WeaveCode.ANNOTATION_NOT_APPLIED, new Subject(type, null, null, values, index), MADE);
                 problems.addAll(passedOver.all());
                 return;
             }
@@ -125,6 +127,7 @@ public final class Selection {
         List<String> unnoticed = InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
         if (!unnoticed.isEmpty()) {
             found.warning(
+                    WeaveCode.WRITE_INHERITED,
                     subject,
                     "inherits " + String.join(", ", unnoticed)
                             + ", of which no call is checkpointed, so that nobody notices what it changes; annotate the class"
@@ -215,6 +218,7 @@ public final class Selection {
             if (above != null) {
                 Problems found = new Problems();
                 found.warning(
+                        WeaveCode.ANNOTATION_NOT_APPLIED,
                         new Subject(type, method, null, above.values(), index),
                         "not applied: it is on " + above.inheritedFrom()
                                 + ", which this overrides, so it does not hold for what is changed here; annotate this method, too");
@@ -233,6 +237,7 @@ public final class Selection {
         Problems found = new Problems();
         for (String each : method.callerQuestions()) {
             found.warning(
+                    WeaveCode.METHOD_CALLER_SENSITIVE,
                     new Subject(type, method, null, first.values(), index),
                     "finds its own class when it asks for its caller by " + each
                             + "; ask in a method without policies, and pass on what it finds");
@@ -300,6 +305,7 @@ public final class Selection {
         if (body == null) {
             Problems found = new Problems();
             found.warning(
+                    WeaveCode.ANNOTATION_NOT_APPLIED,
                     new Subject(type, null, null, applied.get(0).values(), index),
                     "not applied: " + lambda.type().replace('/', '.')
                             + " asks for it, but is implemented by a reference to "
@@ -376,7 +382,7 @@ public final class Selection {
             if (each.source() == Applied.Source.METHOD && !origins.isElsewhere(each)) {
                 found.error(subject, reason.get());
             } else {
-                found.warning(subject, "not applied: " + reason.get());
+                found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, subject, "not applied: " + reason.get());
             }
             for (Problem problem : found.all()) {
                 problems.add(each.rule() == null ? problem : problem.by(each.rule()));

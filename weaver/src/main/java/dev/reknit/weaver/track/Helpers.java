@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.CallGraph;
@@ -148,7 +149,15 @@ final class Helpers {
         String message = "a journaled method leads to " + display(method) + ", which asks " + display(source)
                 + " and gets something else when the call is run again, since its class " + why
                 + ", or let the caller ask, and pass what it got";
-        return new Problem(Problem.Severity.WARNING, durable.binaryName(), "", "Journaled", null, null, message);
+        return new Problem(
+                Problem.Severity.WARNING,
+                durable.binaryName(),
+                "",
+                "Journaled",
+                null,
+                null,
+                message,
+                WeaveCode.REPLAY_INPUT_UNRECORDED);
     }
 
     private static String display(Use method) {

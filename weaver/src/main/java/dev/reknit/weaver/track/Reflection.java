@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassIndex;
@@ -48,7 +49,14 @@ public final class Reflection {
         return Optional.ofNullable(nest.saved().get(durable.name()))
                 .filter(SavedClass::reflects)
                 .map(any -> new Problem(
-                        Problem.Severity.WARNING, durable.binaryName(), "", "Checkpointed", null, null, message));
+                        Problem.Severity.WARNING,
+                        durable.binaryName(),
+                        "",
+                        "Checkpointed",
+                        null,
+                        null,
+                        message,
+                        WeaveCode.WRITE_BY_REFLECTION));
     }
 
     /** Takes the internal name of a class, and that of a method. */

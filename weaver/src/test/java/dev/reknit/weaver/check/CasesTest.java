@@ -224,6 +224,11 @@ class CasesTest {
             ClassModel type, MethodModel method, FieldModel field, List<AnnotationValues> uses) {
         Problems problems = new Problems();
         uses.forEach(each -> Checks.check(new Subject(type, method, field, each, INDEX), problems));
+        assertThat(problems.all())
+                .as("warnings that the agent logs need a code")
+                .filteredOn(each -> each.severity() == Problem.Severity.WARNING
+                        && each.attribute().matches("(Journaled|Atomic|Checkpointed).*"))
+                .allMatch(each -> each.code() != null);
         return problems.all().stream().map(CasesTest::shown).toList();
     }
 

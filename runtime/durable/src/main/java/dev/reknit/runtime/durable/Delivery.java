@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.WeakReference;
@@ -100,9 +101,7 @@ final class Delivery<T> {
     void tellLeft() {
         int left = outbox.size();
         if (left > 0) {
-            owner.store()
-                    .notice(owner + " was released with " + left + " undelivered in its outbox " + field
-                            + ". They are sent when it is constructed again, the first perhaps for a second time");
+            owner.store().report(StoreCode.OUTBOX_NOT_DRAINED, owner, field, left);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.metrics.StoreMeters;
@@ -161,10 +162,7 @@ final class DurableStore implements Viewed {
         try {
             deletion.end();
         } catch (StoreException failure) {
-            environment.publish(new StoreEvent.Noticed(
-                    store.toString(),
-                    "objects that were deleted are gone, but their records are still in the log; the next opening tries again",
-                    failure));
+            environment.publish(StoreCode.STORE_PURGE_FAILED.at(store, name, failure));
         }
     }
 
@@ -375,9 +373,7 @@ final class DurableStore implements Viewed {
     /** An object was changed after the last checkpoints. The first is told. */
     void tellLate(DurableObject durable) {
         if (isFirst("late changes")) {
-            notice(durable
-                    + ", or a part that it had, was changed after its end, and that is not saved there, nor is what comes"
-                    + " later; let callers come to their end first. Its end: " + durable.ending());
+            report(StoreCode.CHANGE_AFTER_CLOSE, durable, durable.ending());
         }
     }
 
@@ -389,6 +385,11 @@ final class DurableStore implements Viewed {
     /** The durable classes in whose states {@link ReflectedWrites} were found, each with the name of the first class that was written to. */
     Map<Class<?>, String> reflected() {
         return reflected;
+    }
+
+    /** Publishes an event about this store, with one value for each field of the code. */
+    void report(StoreCode code, @Nullable Object... values) {
+        environment.publish(code.at(store, values));
     }
 
     /** Warns in the program's log. */

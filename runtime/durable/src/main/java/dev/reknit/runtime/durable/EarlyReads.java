@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Answer;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
@@ -105,26 +106,19 @@ final class EarlyReads {
 
     private void tell(@Nullable Site reader) {
         told = true;
-        notice(
-                reader,
-                " before a call of another thread was safe, so a crash can take back what it saw. Where that matters,");
+        report(StoreCode.READ_BEFORE_DURABLE, reader);
     }
 
     /** Nobody can tell whether the reader is a part of the call, as in a parallel stream. */
     private void tellOfOverlap(@Nullable Site reader) {
         toldOfOverlap = true;
-        notice(
-                reader,
-                " during a call of another thread, so a failure or a crash can take back what it saw. That is"
-                        + " harmless if the call itself has it read, as by a parallel stream. Otherwise, where it matters,");
+        report(StoreCode.READ_UNCOMMITTED, reader);
     }
 
     /** Once for all objects of a name. */
-    private void notice(@Nullable Site reader, String when) {
-        if (durable.store().isFirst(List.of(durable.identity().name(), when))) {
-            durable.store()
-                    .notice((reader == null ? "A method" : reader) + " has read " + durable + when
-                            + " annotate the methods that read with @Checkpointed: they wait then");
+    private void report(StoreCode code, @Nullable Site reader) {
+        if (durable.store().isFirst(List.of(durable.identity().name(), code))) {
+            durable.store().report(code, reader == null ? "unknown" : reader, durable);
         }
     }
 

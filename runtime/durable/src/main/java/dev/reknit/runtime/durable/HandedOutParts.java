@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.encoding.Elements;
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.TrackedCollection;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
@@ -88,11 +89,15 @@ final class HandedOutParts {
 
     /** Warns that one is not compared; once for a class of durable objects. For whoever has the object's lock. */
     void tellOfLarge(Object part, DurableObject owner) {
-        if (!toldOfLarge && owner.store().isFirst(List.of(owner.type().type(), part.getClass()))) {
+        if (!toldOfLarge
+                && owner.store()
+                        .isFirst(List.of(HandedOutParts.class, owner.type().type(), part.getClass()))) {
             owner.store()
-                    .notice(
-                            "A " + part.getClass().getSimpleName() + " of " + owner + " with more than " + MOST_ELEMENTS
-                                    + " elements is used outside of journaled calls, and what is changed there may be saved only with the next checkpoint; change it in a @Journaled method, or call Checkpoints.checkpoint");
+                    .report(
+                            StoreCode.LARGE_OBJECT_UNTRACKED,
+                            owner,
+                            part.getClass().getTypeName(),
+                            MOST_ELEMENTS);
         }
         toldOfLarge = true;
     }

@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.Durability;
 import dev.reknit.runtime.durable.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.StoreException;
@@ -189,11 +189,7 @@ final class LiveRestore {
         }
         objects.forEach(RestoredObject::keep);
         store.store().awaitDurable(position);
-        store.environment()
-                .publish(new StoreEvent.Noticed(
-                        store.store().toString(),
-                        "restored to " + moment.time() + ": " + StoreRestore.some(identities) + "; undone by " + undo,
-                        null));
+        store.report(StoreCode.RESTORE_COMPLETED, store, moment.time(), StoreRestore.some(identities), undo);
         return new RestorePoints.Restored(identities, undo);
     }
 }

@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
@@ -199,22 +200,19 @@ final class Recovery implements ReplayListener {
         if (kinds.isEmpty()) {
             return;
         }
-        String what = "keys of a " + String.join(", ", kinds)
-                + " that were saved apart are equal now, or are not found, so that entries are missing: equals or the comparator"
-                + " is another, or a key was changed while it was in there. ";
         if (durable.type().onDivergence() == OnDivergence.REFUSE) {
             throw new StateReadException(
-                    what
+                    "keys of a " + String.join(", ", kinds)
+                            + " that were saved apart are equal now, or are not found, so that entries are missing: equals or the comparator"
+                            + " is another, or a key was changed while it was in there. "
                             + "Tell them apart as before, or take the loss with @Checkpointed(onDivergence = OnDivergence.TELL)");
         }
-        store.notice("Of " + durable + ", " + what + "Older checkpoints have all, as long as they are kept");
+        store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, durable, String.join(", ", kinds));
     }
 
     private void tellFinal(List<String> fields) {
         if (!fields.isEmpty() && store.isFirst(fields)) {
-            store.notice(
-                    durable + " has other values than were saved in " + String.join(", ", fields)
-                            + ", since final fields keep what the constructor has set; take final off to get the saved ones, or mark them @Ephemeral");
+            store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, durable, String.join(", ", fields));
         }
     }
 

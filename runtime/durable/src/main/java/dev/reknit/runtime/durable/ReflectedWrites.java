@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.encoding.Audit;
 import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -139,14 +140,12 @@ final class ReflectedWrites {
     private void tell() {
         DurableObject durable = state.durable();
         if (durable.store().isFirst(List.of(durable.type().type(), ReflectedWrites.class))) {
-            String why = durable.type().reflects()
-                    ? "its methods lead to writes by reflection"
-                    : "some " + foundIn()
-                            + " was changed past its woven code, as by reflection. Until a process has found"
-                            + " that, a crash may lose such a change";
-            durable.store()
-                    .notice("Each checkpoint of each " + durable.type().type().getName()
-                            + " compares all of its state while calls wait, since " + why + ". Call setters instead");
+            String type = durable.type().type().getName();
+            if (durable.type().reflects()) {
+                durable.store().report(StoreCode.REFLECTIVE_WRITE_POSSIBLE, type);
+            } else {
+                durable.store().report(StoreCode.REFLECTIVE_WRITE_DETECTED, type, foundIn());
+            }
         }
     }
 

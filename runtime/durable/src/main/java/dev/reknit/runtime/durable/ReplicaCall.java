@@ -6,6 +6,7 @@ import dev.reknit.runtime.Suppressed;
 import dev.reknit.runtime.durable.ReplicaAlignment.Source;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.journal.SameInputs;
 import dev.reknit.runtime.redundancy.ReplicaPool.Round;
 import dev.reknit.runtime.state.Digested;
@@ -124,7 +125,7 @@ final class ReplicaCall {
     }
 
     private Attempt alone(Attempt answer) {
-        return alone(answer, "calls the front, or changes another durable object");
+        return alone(answer, "calls the proxy, or changes another durable object");
     }
 
     /** No standby makes the call. */
@@ -138,8 +139,9 @@ final class ReplicaCall {
                     .publish(new ReplicaEvent.Behind(
                             method.guarded().site(),
                             durable.toString(),
-                            "the method " + why
-                                    + ", so the primary runs it alone, and the state is copied if it has changed"));
+                            RuntimeCode.REPLICA_CALL_NOT_REPLICATED
+                                    .with("the method " + why)
+                                    .text()));
         }
         return answer;
     }

@@ -1,7 +1,10 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.event.EventCode;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.event.Notice;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Severity;
 import dev.reknit.runtime.event.Site;
 
@@ -14,7 +17,7 @@ public sealed interface ReplicaEvent extends ExtensionEvent {
 
     @Override
     default Severity severity() {
-        return Severity.WARN;
+        return eventCode().severity();
     }
 
     /**
@@ -33,8 +36,13 @@ public sealed interface ReplicaEvent extends ExtensionEvent {
             Site site, String object, int from, int to, String reason, String source, long replayed, long tookNanos)
             implements ReplicaEvent {
         @Override
+        public EventCode eventCode() {
+            return RuntimeCode.REPLICA_PROMOTED;
+        }
+
+        @Override
         public String message() {
-            return "standby is the primary now";
+            return eventCode().message();
         }
 
         @Override
@@ -55,19 +63,24 @@ public sealed interface ReplicaEvent extends ExtensionEvent {
      *
      * @param site the method, or the class
      * @param object the name and the key
-     * @param reason why
+     * @param reason the headline, code and values on one line
      */
     record Behind(Site site, String object, String reason) implements ReplicaEvent {
         @Override
+        public EventCode eventCode() {
+            return Notice.codeIn(reason, RuntimeCode.values(), RuntimeCode.APPLICATION_NOTICE);
+        }
+
+        @Override
         public String message() {
-            return "standby does not follow";
+            return eventCode().message();
         }
 
         @Override
         public void fields(Fields to) {
             to.put("at", site);
             to.put("object", object);
-            to.put("reason", reason);
+            Notice.fieldsIn(reason, RuntimeCode.values(), "reason", to);
         }
     }
 }

@@ -7,7 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.encoding.StateImage;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.ValueCopier;
-import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.redundancy.ReplicaPool;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
@@ -154,7 +154,9 @@ final class ReplicaSet {
                     .publish(new ReplicaEvent.Behind(
                             pool.site(),
                             replica.place().toString(),
-                            pool.name(replica.number()) + " could not load the state: " + Fields.describe(failure)));
+                            RuntimeCode.REPLICA_LOAD_FAILED
+                                    .with(pool.name(replica.number()), failure)
+                                    .text()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import java.util.List;
@@ -30,10 +31,7 @@ final class SharedParts {
 
     private static void tell(Object part, DurableObject one, DurableObject other) {
         if (other.has(part) && one.has(part)) {
-            one.store()
-                    .notice(
-                            "A " + part.getClass().getName() + " is a part of both " + other + " and " + one
-                                    + ", and comes back as two after a restart; keep it in one of them and its key in the other, or make it durable itself");
+            one.store().report(StoreCode.STATE_SHARED, part.getClass().getTypeName(), one, other);
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.jmx.DescribedBean;
 import dev.reknit.runtime.view.StoreView;
 import java.lang.management.ManagementFactory;
@@ -29,7 +31,7 @@ final class StoreBean implements StoreMXBean {
         try {
             new StoreBean(store).registerWith(ManagementFactory.getPlatformMBeanServer());
         } catch (JMException | RuntimeException failure) {
-            System.err.println("reknit: no bean for store " + store + ": " + failure);
+            ErrorStream.print(RuntimeCode.MBEAN_REGISTRATION_FAILED.with(store, failure));
         } catch (LinkageError withoutManagement) {
             // Then nobody looks for beans either.
         }

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,13 +53,6 @@ final class UnclaimedNames {
     }
 
     private void tell(String former, String name) {
-        store.environment()
-                .publish(new StoreEvent.Noticed(
-                        store.store().toString(),
-                        "it has objects of " + former + ", which is no @Checkpointed class any more, and " + name
-                                + " begins anew. If that is the same class, moved or renamed, put @FormerNames(\""
-                                + former
-                                + "\") on it before it saves anything",
-                        null));
+        store.report(StoreCode.RECOVERY_CLASS_UNCLAIMED, former, name);
     }
 }

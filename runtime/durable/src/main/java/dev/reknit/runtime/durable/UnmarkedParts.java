@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -170,10 +171,10 @@ final class UnmarkedParts {
         DurableObject owner = state.durable();
         if (state.has(part) && owner.store().isFirst(List.of(owner.type().type(), part.getClass()))) {
             owner.store()
-                    .notice("Some " + part.getClass().getSimpleName() + " of " + owner
-                            + " was changed outside of its methods, long after it was given or taken out. Only a checkpoint has"
-                            + " found that, and a crash before it would have lost the change; change it in a @Journaled method,"
-                            + " or take it out again before you change it");
+                    .report(
+                            StoreCode.CHANGE_DETECTED_LATE,
+                            owner,
+                            part.getClass().getTypeName());
         }
     }
 

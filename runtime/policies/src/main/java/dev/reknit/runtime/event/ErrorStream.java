@@ -1,22 +1,28 @@
 package dev.reknit.runtime.event;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
- * Writes errors and warnings to the error stream, for programs without a log: the first of each kind at each place, until there were a
- * thousand. Safe for use by several threads.
+ * Writes errors and warnings to stderr, for applications without a log: the first event of each code at each site, and
+ * up to a thousand lines for each code. Thread-safe.
  */
 public final class ErrorStream implements Listener {
     /** That of the process. */
-    public static final ErrorStream INSTANCE = new ErrorStream();
+    public static final ErrorStream INSTANCE = new ErrorStream(ErrorStream::print);
 
     private static final int MOST = 1_000;
 
     /** As text: a class would keep its class loader, and so an application that was stopped. */
-    private final Set<String> said = ConcurrentHashMap.newKeySet();
+    private final Map<String, Set<String>> writtenByCode = new ConcurrentHashMap<>();
 
-    private ErrorStream() {}
+    private final Consumer<Event> printer;
+
+    ErrorStream(Consumer<Event> printer) {
+        this.printer = printer;
+    }
 
     /** Whether an event is grave enough. */
     public static boolean takes(Event event) {
@@ -25,14 +31,14 @@ public final class ErrorStream implements Listener {
 
     @Override
     public void on(Event event) {
-        if (!takes(event) || said.size() >= MOST) {
+        if (!takes(event)) {
             return;
         }
-        String place = event.site() != null
-                ? event.getClass().getName() + " " + event.kind() + " " + event.site()
-                : line(event);
-        if (said.add(place)) {
-            print(event);
+        Set<String> written =
+                writtenByCode.computeIfAbsent(event.eventCode().name(), code -> ConcurrentHashMap.newKeySet());
+        if (written.size() < MOST
+                && written.add(event.site() != null ? event.getClass().getName() + " " + event.site() : line(event))) {
+            printer.accept(event);
         }
     }
 
@@ -42,11 +48,6 @@ public final class ErrorStream implements Listener {
     }
 
     private static String line(Event event) {
-        StringBuilder line = new StringBuilder("reknit: ")
-                .append(event.severity())
-                .append(' ')
-                .append(event.message());
-        event.fields((name, value) -> line.append(' ').append(name).append('=').append(value));
-        return line.toString();
+        return "reknit: " + event.severity() + " " + Events.line(event);
     }
 }

@@ -22,35 +22,45 @@ public sealed interface Event
                 RecoveryEvent,
                 InstanceEvent,
                 PoolEvent {
-    /** What kind of thing happened. */
+    /** Returns the kind of event. Some kinds cover several conditions, which {@link #eventCode} distinguishes. */
     Kind kind();
 
-    /** The last part of the logger's name: {@code reknit.} and this. */
+    /** Returns the stable code of the reported condition. For most events, this is the {@link #kind}. */
+    default EventCode eventCode() {
+        return kind();
+    }
+
+    /** Returns the name of the logger, without the prefix {@code reknit.}. */
     default String topic() {
-        return kind().topic();
+        return eventCode().topic();
     }
 
-    /** How much it matters; the level of the log line. */
+    /** Returns the log level. */
     default Severity severity() {
-        return kind().severity();
+        return eventCode().severity();
     }
 
-    /** What happened, without the values; the beginning of the log line. */
+    /** Returns the headline of the log line. It contains no values, and its wording may change between releases. */
     default String message() {
-        return kind().message();
+        return eventCode().message();
     }
 
-    /** Where it happened; null if that is no guarded method or field. */
+    /** Returns the guarded method or field in which the event occurred, or null if there is none. */
     default @Nullable Site site() {
         return null;
     }
 
-    /** Hands over the values. */
+    /** Passes on the values, without the code. {@link Events#values} collects both in a map. */
     void fields(Fields to);
 
     /** The class loader of the code it happened in; null for the bootstrap loader. */
     @Nullable
     ClassLoader loader();
+
+    private static void fix(Fields to, String remedy) {
+        to.put("fix", remedy);
+        to.putAlias("cure", remedy);
+    }
 
     /** An event in a guarded method or field. */
     sealed interface AtSite extends Event {
@@ -218,7 +228,7 @@ public sealed interface Event
         @Override
         public void fields(Fields to) {
             to.put("threads", threads);
-            to.put("cure", "end what blocks them, as a thread dump shows; or allow more by -Dreknit/threads/most");
+            fix(to, "find the blocked threads in a thread dump, or raise -Dreknit/threads/most");
         }
     }
 
@@ -284,7 +294,7 @@ public sealed interface Event
             to.put("method", site);
             to.put("part", part);
             to.put("elements", elements);
-            to.put("cure", "create it with new, in a woven class, with keys that do not change");
+            fix(to, "create it with new, in a woven class, with keys that do not change");
         }
     }
 
@@ -418,11 +428,16 @@ public sealed interface Event
     }
 
     /**
-     * The agent has a warning of the weaver: an annotation was not applied, or what is to be saved may not come back.
+     * The agent reports a warning of the weaver. The {@link WeaveCode} identifies the condition.
      *
-     * @param reason the place, what is wrong, and how to mend it
+     * @param reason the headline, code and values on one line
      */
     record AnnotationDoubtful(@Nullable ClassLoader loader, String className, String reason) implements Event {
+        @Override
+        public EventCode eventCode() {
+            return Notice.codeIn(reason, WeaveCode.values(), kind());
+        }
+
         @Override
         public Kind kind() {
             return Kind.ANNOTATION_DOUBTFUL;
@@ -431,7 +446,7 @@ public sealed interface Event
         @Override
         public void fields(Fields to) {
             to.put("class", className);
-            to.put("reason", reason);
+            Notice.fieldsIn(reason, WeaveCode.values(), "reason", to);
         }
     }
 
@@ -480,6 +495,11 @@ public sealed interface Event
      */
     record PolicyWithoutEffect(Site site, String policy, String reason) implements AtSite {
         @Override
+        public EventCode eventCode() {
+            return Notice.codeIn(reason, RuntimeCode.values(), kind());
+        }
+
+        @Override
         public Kind kind() {
             return Kind.POLICY_WITHOUT_EFFECT;
         }
@@ -488,7 +508,7 @@ public sealed interface Event
         public void fields(Fields to) {
             to.put("method", site);
             to.put("policy", policy);
-            to.put("reason", reason);
+            Notice.fieldsIn(reason, RuntimeCode.values(), "reason", to);
         }
     }
 
@@ -508,7 +528,7 @@ public sealed interface Event
         public void fields(Fields to) {
             to.put("method", site);
             to.put("guards", guards);
-            to.put("cure", "give guards that do the same one name, and tell their calls apart by a key");
+            fix(to, "give equivalent guards one name, and distinguish their calls by a key");
         }
     }
 

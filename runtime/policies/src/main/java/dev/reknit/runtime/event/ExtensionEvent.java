@@ -3,7 +3,7 @@ package dev.reknit.runtime.event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that an extension or an application tells of, by {@link dev.reknit.runtime.Environment#publish}: a record,
+ * An event that an extension or an application publishes with {@link dev.reknit.runtime.Environment#publish}: a record,
  * which is logged, recorded and counted like the runtime's own.
  *
  * <pre>{@code
@@ -25,6 +25,15 @@ public non-sealed interface ExtensionEvent extends Event {
     @Override
     default Kind kind() {
         return Kind.EXTENSION;
+    }
+
+    /**
+     * Returns the code, by default the simple class name in upper case: {@code CACHE_MISSED} for {@code CacheMissed}. An
+     * override must draw from a fixed set of codes, because the log keeps a rate limit for each.
+     */
+    @Override
+    default EventCode eventCode() {
+        return DerivedCode.of(this);
     }
 
     @Override

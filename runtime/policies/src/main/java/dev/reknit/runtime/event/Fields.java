@@ -8,6 +8,11 @@ public interface Fields {
     /** Takes one value; names are lowerCamelCase and carry the unit, such as {@code delayMs}. */
     void put(String name, @Nullable Object value);
 
+    /** Takes a value that only repeats other fields. Structured output includes it, and text lines omit it. */
+    default void putAlias(String name, @Nullable Object value) {
+        put(name, value);
+    }
+
     /** A failure on one line: its class and message. */
     static String describe(@Nullable Throwable failure) {
         return failure == null ? "none" : failure.toString().replace('\n', ' ').replace('\r', ' ');

@@ -59,7 +59,14 @@ final class JfrType {
                 List.of(
                         new AnnotationElement(Label.class, "Call"),
                         new AnnotationElement(Description.class, "The same for all events of a call; 0 for none"))));
+        descriptors.add(new ValueDescriptor(
+                String.class, codeField(), List.of(new AnnotationElement(Label.class, "Event code"))));
         factory = EventFactory.create(describe(type), descriptors);
+    }
+
+    /** Field names must be unique, and an application's record may have a component named {@code code}. */
+    private String codeField() {
+        return fields.stream().anyMatch(each -> each.descriptor().getName().equals("code")) ? "eventCode" : "code";
     }
 
     /** Whether a recording has a use for events of a record. */
@@ -85,6 +92,7 @@ final class JfrType {
             written.set(i, value(fields.get(i), event));
         }
         written.set(fields.size(), call);
+        written.set(fields.size() + 1, event.eventCode().name());
         written.commit();
     }
 
@@ -106,7 +114,11 @@ final class JfrType {
                 new AnnotationElement(
                         Name.class, ExtensionEvent.class.isAssignableFrom(type) ? type.getName() : PREFIX + name(type)),
                 new AnnotationElement(Label.class, label),
-                new AnnotationElement(Description.class, kind.map(Kind::message).orElse(label)),
+                new AnnotationElement(
+                        Description.class,
+                        kind.filter(each -> each != Kind.STORE_NOTICED && each != Kind.ANNOTATION_DOUBTFUL)
+                                .map(Kind::message)
+                                .orElse(label)),
                 new AnnotationElement(
                         Category.class,
                         kind.map(each -> new String[] {"Reknit", label(each.topic())})
@@ -138,6 +150,9 @@ final class JfrType {
     }
 
     private void addFields(RecordComponent component) {
+        if (component.getName().equals("eventCode")) {
+            return; // Written for every event.
+        }
         String name = component.getName();
         Class<?> type = component.getType();
         if (type == Site.class) {

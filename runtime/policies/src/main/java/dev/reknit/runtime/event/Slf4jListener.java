@@ -10,14 +10,14 @@ import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.SubstituteLogger;
 
 /**
- * Writes each event as one line: what happened, then {@code name=value} pairs. The loggers are {@code
+ * Writes each event as one line: headline, code, then {@code name=value} pairs. The loggers are {@code
  * reknit.} and the event's topic: {@code reknit.retry}, {@code reknit.fallback}, {@code
  * reknit.checkpoint}, {@code reknit.redundancy}, {@code reknit.weave}. A provider that
  * knows structured logging gets the pairs as such, too, unless it would write them beside the text.
  *
  * <p>For SLF4J 1.7 and 2.
  *
- * <p>An outage must not drown the log: of each kind of event at each site at most ten lines are
+ * <p>An outage must not drown the log: of each code at each site at most ten lines are
  * written at once and one more per second; the next line says in {@code suppressed} how many were left out.
  *
  * <p>Where SLF4J has no provider and so drops all lines, errors and warnings go to the {@link ErrorStream}.
@@ -34,7 +34,7 @@ public final class Slf4jListener implements Listener {
         }
     };
 
-    private record Source(Class<? extends Event> kind, String member) {}
+    private record Source(Class<? extends Event> type, String code, String member) {}
 
     /** Creates a listener over the SLF4J that this class sees. */
     public Slf4jListener() {}
@@ -101,7 +101,7 @@ public final class Slf4jListener implements Listener {
 
     private LogBudget budget(Event event, Site site) {
         Map<Source, LogBudget> ofOwner = budgets.get(site.owner());
-        Source source = new Source(event.getClass(), site.member());
+        Source source = new Source(event.getClass(), event.eventCode().name(), site.member());
         LogBudget known = ofOwner.get(source);
         return known != null ? known : ofOwner.computeIfAbsent(source, any -> new LogBudget());
     }
@@ -111,13 +111,21 @@ public final class Slf4jListener implements Listener {
         StringBuilder line = new StringBuilder(event.message());
         StructuredLine structured =
                 knowsPairs && !LogbackLayouts.repeatPairs(logger) ? StructuredLine.begin(logger, severity) : null;
-        Fields fields = (name, value) -> {
-            append(line, name, value);
-            if (structured != null) {
-                structured.put(name, value);
+        Fields fields = new Fields() {
+            @Override
+            public void put(String name, @Nullable Object value) {
+                LogFormat.append(line, name, value);
+                putAlias(name, value);
+            }
+
+            @Override
+            public void putAlias(String name, @Nullable Object value) {
+                if (structured != null) {
+                    structured.put(name, value);
+                }
             }
         };
-        event.fields(fields);
+        Events.fields(event, fields);
         if (suppressed > 0) {
             fields.put("suppressed", suppressed);
         }
@@ -125,18 +133,6 @@ public final class Slf4jListener implements Listener {
             structured.log(line.toString());
         } else {
             log(logger, severity, line.toString());
-        }
-    }
-
-    private static void append(StringBuilder line, String name, @Nullable Object value) {
-        String text = String.valueOf(value).replace('\n', ' ').replace('\r', ' ');
-        line.append(' ').append(name).append('=');
-        if (text.isEmpty() || text.indexOf(' ') >= 0 || text.indexOf('"') >= 0 || text.indexOf('=') >= 0) {
-            line.append('"')
-                    .append(text.replace("\\", "\\\\").replace("\"", "\\\""))
-                    .append('"');
-        } else {
-            line.append(text);
         }
     }
 

@@ -33,14 +33,19 @@ public sealed interface StoreEvent extends Event {
     }
 
     /**
-     * Something that whoever runs the program should know of, while the store goes on: what a crash had torn was cut off, a damaged
-     * snapshot is left out, a file was set aside, or could not be closed or deleted.
+     * A condition of a store, its backups, its shipping or its objects. The {@link StoreCode} identifies it and
+     * determines the level.
      *
-     * @param where the store is
-     * @param what a sentence
-     * @param failure what was thrown, if anything was
+     * @param where the location of the store
+     * @param what the headline, code and values on one line; or free text, which has the code {@code STORE_NOTICED}
+     * @param failure the exception, or null if there was none
      */
     record Noticed(String where, String what, @Nullable Throwable failure) implements StoreEvent {
+        @Override
+        public EventCode eventCode() {
+            return Notice.codeIn(what, StoreCode.values(), kind());
+        }
+
         @Override
         public Kind kind() {
             return Kind.STORE_NOTICED;
@@ -48,9 +53,11 @@ public sealed interface StoreEvent extends Event {
 
         @Override
         public void fields(Fields to) {
+            Notice.fieldsIn(what, StoreCode.values(), "what", to);
             to.put("where", where);
-            to.put("what", what);
-            if (failure != null) {
+            if (failure != null
+                    && !(eventCode() instanceof StoreCode code
+                            && code.definition().fields().contains("failure"))) {
                 to.put("failure", Fields.describe(failure));
             }
         }

@@ -4,6 +4,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Managed;
 import dev.reknit.runtime.MethodStatus;
 import dev.reknit.runtime.States;
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -98,7 +100,7 @@ final class Beans {
         try {
             registered.add(new Registered(register(name, bean, loader), new WeakReference<>(subject)));
         } catch (JMException | RuntimeException failure) {
-            System.err.println("reknit: no bean for " + name + ": " + failure);
+            ErrorStream.print(RuntimeCode.MBEAN_REGISTRATION_FAILED.with(name, failure));
         }
     }
 
@@ -116,7 +118,7 @@ final class Beans {
         } catch (InstanceNotFoundException gone) {
             return true;
         } catch (JMException | RuntimeException failure) {
-            System.err.println("reknit: " + name + " could not be taken away: " + failure);
+            ErrorStream.print(RuntimeCode.MBEAN_REMOVAL_FAILED.with(name, failure));
         }
         return true;
     }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.jmx;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.Severity;
@@ -45,8 +46,7 @@ final class LatestEvents implements OccurrenceListener {
                 .append(' ')
                 .append(event.topic())
                 .append(" - ")
-                .append(event.message());
-        event.fields((name, value) -> line.append(' ').append(name).append('=').append(value));
+                .append(Events.line(event));
         for (int i = 0; i < line.length(); i++) {
             if (Character.isISOControl(line.charAt(i))) {
                 line.setCharAt(i, ' ');

@@ -11,6 +11,7 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.metrics.Catalogue;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,9 @@ final class LeaderOnlyPolicy implements Policy {
         } catch (RuntimeException unusable) {
             environment.publish(new LeaseEvent.Troubled(
                     "leader " + leader.value(),
-                    "nobody can tell who leads, so " + method.site() + " does nothing: " + unusable.getMessage()));
+                    RuntimeCode.LEADER_STORE_UNUSABLE
+                            .with(method.site(), unusable)
+                            .text()));
             return null;
         }
     }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ final class Leadership implements AutoCloseable {
             return answer.token() == 0 ? null : begin(answer.token(), now + length, length == 0);
         } catch (RuntimeException unreachable) {
             environment.publish(new LeaseEvent.Troubled(
-                    name, "nobody can tell who leads, so this program does nothing: " + unreachable.getMessage()));
+                    name, RuntimeCode.LEADER_ELECTION_FAILED.with(unreachable).text()));
             return null;
         }
     }

@@ -1,7 +1,10 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.runtime.event.EventCode;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.event.Notice;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Severity;
 
 /** What happened to locks and leaders. */
@@ -18,18 +21,23 @@ public final class LeaseEvent {
      */
     public record Acquired(String lease, long token) implements ExtensionEvent {
         @Override
+        public EventCode eventCode() {
+            return RuntimeCode.LOCK_ACQUIRED;
+        }
+
+        @Override
         public String topic() {
             return TOPIC;
         }
 
         @Override
         public Severity severity() {
-            return Severity.DEBUG;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "lock acquired";
+            return eventCode().message();
         }
 
         @Override
@@ -47,18 +55,23 @@ public final class LeaseEvent {
      */
     public record Leading(String lease, long token) implements ExtensionEvent {
         @Override
+        public EventCode eventCode() {
+            return RuntimeCode.LEADERSHIP_ACQUIRED;
+        }
+
+        @Override
         public String topic() {
             return TOPIC;
         }
 
         @Override
         public Severity severity() {
-            return Severity.INFO;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "this program leads";
+            return eventCode().message();
         }
 
         @Override
@@ -69,12 +82,17 @@ public final class LeaseEvent {
     }
 
     /**
-     * A lock or lead was lost while it was needed, or could not be asked for or given back.
+     * A lease was lost, or could not be acquired, renewed or released. The {@link RuntimeCode} says which.
      *
      * @param lease its name
-     * @param reason why, and what became of it
+     * @param reason the headline, code and values on one line
      */
     public record Troubled(String lease, String reason) implements ExtensionEvent {
+        @Override
+        public EventCode eventCode() {
+            return Notice.codeIn(reason, RuntimeCode.values(), RuntimeCode.APPLICATION_NOTICE);
+        }
+
         @Override
         public String topic() {
             return TOPIC;
@@ -82,18 +100,18 @@ public final class LeaseEvent {
 
         @Override
         public Severity severity() {
-            return Severity.WARN;
+            return eventCode().severity();
         }
 
         @Override
         public String message() {
-            return "trouble with a lease";
+            return eventCode().message();
         }
 
         @Override
         public void fields(Fields to) {
             to.put("lease", lease);
-            to.put("reason", reason);
+            Notice.fieldsIn(reason, RuntimeCode.values(), "reason", to);
         }
     }
 }

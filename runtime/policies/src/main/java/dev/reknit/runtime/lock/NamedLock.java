@@ -1,6 +1,7 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.ArrayDeque;
@@ -223,7 +224,7 @@ final class NamedLock {
             store.release(name, lease.number());
         } catch (RuntimeException unreachable) {
             environment.publish(new LeaseEvent.Troubled(
-                    name, "it could not be given back, and ends by itself: " + unreachable.getMessage()));
+                    name, RuntimeCode.LEASE_RELEASE_FAILED.with(unreachable).text()));
         }
         goOn();
     }

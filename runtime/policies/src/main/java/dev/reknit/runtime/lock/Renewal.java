@@ -1,6 +1,7 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,8 @@ final class Renewal {
             }
         } catch (RuntimeException unreachable) {
             environment.publish(new LeaseEvent.Troubled(
-                    lease.toString(), "it could not be renewed, and is tried again: " + unreachable.getMessage()));
+                    lease.toString(),
+                    RuntimeCode.LEASE_RENEWAL_FAILED.with(unreachable).text()));
             renewAfter(lengthNanos / LAST);
         }
     }
@@ -75,7 +77,8 @@ final class Renewal {
     private void lose(String why) {
         if (stop()) {
             lease.lose(why);
-            environment.publish(new LeaseEvent.Troubled(lease.toString(), why + "; who relied on it was interrupted"));
+            environment.publish(new LeaseEvent.Troubled(
+                    lease.toString(), RuntimeCode.LEASE_LOST.with(why).text()));
         }
     }
 

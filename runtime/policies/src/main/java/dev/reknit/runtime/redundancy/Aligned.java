@@ -1,7 +1,9 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.event.EventCode;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Severity;
 import dev.reknit.runtime.event.Site;
 
@@ -15,18 +17,23 @@ import dev.reknit.runtime.event.Site;
  */
 public record Aligned(Site site, String instance, String from, long tookNanos) implements ExtensionEvent {
     @Override
+    public EventCode eventCode() {
+        return RuntimeCode.INSTANCE_SYNCHRONIZED;
+    }
+
+    @Override
     public String topic() {
         return "redundancy";
     }
 
     @Override
     public Severity severity() {
-        return Severity.INFO;
+        return eventCode().severity();
     }
 
     @Override
     public String message() {
-        return "instance brought into line";
+        return eventCode().message();
     }
 
     @Override

@@ -5,6 +5,8 @@ import dev.reknit.Stateful;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Notice;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,35 +41,24 @@ final class PoolWarnings {
                 .forEach(each -> look(each, environment));
         SuccessRates.Settings outliers = plan.outliers();
         if (outliers != null && now.size() <= outliers.factor() * outliers.factor() + 1) {
-            tell(
-                    "Redundant",
-                    "outlierFactor = " + outliers.factor()
-                            + " ejects none of so few instances; 1.9 needs five, 1.3 three",
-                    environment);
+            report("Redundant", RuntimeCode.POOL_TOO_SMALL_FOR_OUTLIERS.with(outliers.factor()), environment);
         }
         if (before != null
                 && now.size() > 0
                 && renewals.updateAndGet(count -> before.indexOf(now.instances()[0]) < 0 ? count + 1 : 0) == RENEWALS) {
-            tell(
-                    "Redundant",
-                    "from gives new objects again and again, so that none is ever ejected; keep them in a field, or use Members",
-                    environment);
+            report("Redundant", RuntimeCode.POOL_INSTANCES_UNSTABLE.with(), environment);
         }
     }
 
     private void look(Class<?> type, Environment environment) {
         if (Stateful.class.isAssignableFrom(type) && plan.strategy() != Strategy.VOTE) {
-            tell(
-                    "Redundant",
-                    type.getName()
-                            + " is Stateful, but state is passed on with strategy = VOTE only; write that, or give its class replicas",
-                    environment);
+            report("Redundant", RuntimeCode.POOL_STATE_NOT_TRANSFERRED.with(type.getName()), environment);
         }
         if (plan.probe() == null && hasProbe(type)) {
-            tell(
+            report(
                     "Probe",
-                    "it is on a method of " + type.getName() + "; put it on one of "
-                            + plan.reader().type().getName() + ", the type of the field",
+                    RuntimeCode.POOL_PROBE_IGNORED.with(
+                            type.getName(), plan.reader().type().getName()),
                     environment);
         }
     }
@@ -82,7 +73,8 @@ final class PoolWarnings {
         }
     }
 
-    private void tell(String policy, String reason, Environment environment) {
+    private void report(String policy, Notice notice, Environment environment) {
+        String reason = notice.text();
         if (told.add(reason)) {
             environment.publish(new Event.PolicyWithoutEffect(plan.site(), policy, reason));
         }

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,6 +32,19 @@ class ErrorStreamTest {
         Site site = new Site(application.ours(), "fetch()");
         ErrorStream.INSTANCE.on(new Event.GaveUp(site, 1, "no attempt left", null));
         return new WeakReference<>(application, gone);
+    }
+
+    @Test
+    void floodOfOneCode_hidesNoOtherCode() {
+        List<Event> printed = new ArrayList<>();
+        ErrorStream stream = new ErrorStream(printed::add);
+        for (int i = 0; i < 1_100; i++) {
+            stream.on(StoreCode.OUTBOX_NOT_DRAINED.at("/data", "cart " + i, "mail", 1));
+        }
+        Event failed = StoreCode.BACKUP_FAILED.at("/data", "default", "/mnt/b", new IOException());
+        stream.on(failed);
+        stream.on(failed);
+        assertThat(printed).hasSize(1_001).endsWith(failed);
     }
 
     @Test

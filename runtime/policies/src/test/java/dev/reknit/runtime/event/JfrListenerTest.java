@@ -52,7 +52,7 @@ class JfrListenerTest {
     }
 
     /** As a program has one for itself. */
-    private record Hidden(String cache, long tookNanos) implements ExtensionEvent {
+    private record Hidden(String cache, int code, long tookNanos) implements ExtensionEvent {
         @Override
         public String topic() {
             return "cache";
@@ -74,9 +74,17 @@ class JfrListenerTest {
 
     @Test
     void recordThatIsNotPublic_isRecordedByTheNameOfItsClass() throws IOException {
-        RecordedEvent written = recorded(new Hidden("prices", 1_000_000), Hidden.class.getName());
+        RecordedEvent written = recorded(new Hidden("prices", 404, 1_000_000), Hidden.class.getName());
+        assertThat(written.getInt("code")).isEqualTo(404);
+        assertThat(written.getString("eventCode")).isEqualTo("HIDDEN");
         assertThat(written.getString("cache")).isEqualTo("prices");
         assertThat(written.getDuration("took")).isEqualTo(Duration.ofMillis(1));
+    }
+
+    @Test
+    void storeNotice_hasItsCode() throws IOException {
+        RecordedEvent written = recorded(StoreCode.SHIPPING_RESUMED.at("/data", "default", "/mnt/site"));
+        assertThat(written.getString("code")).isEqualTo("SHIPPING_RESUMED");
     }
 
     @Test
@@ -114,7 +122,7 @@ class JfrListenerTest {
         assertThat(fields)
                 .filteredOn(each -> !ofTheRecorder.contains(each.getName()))
                 .extracting(ValueDescriptor::getLabel)
-                .containsExactly("Site", "Owner", "Attempts");
+                .containsExactly("Site", "Owner", "Attempts", "Event code");
     }
 
     private RecordedEvent recorded(Event event) throws IOException {

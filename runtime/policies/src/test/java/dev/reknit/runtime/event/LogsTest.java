@@ -24,7 +24,7 @@ class LogsTest {
     private static final Path OTHERS = Path.of("target", "logs");
 
     private static final String LINE =
-            "gave up method=LogsTest$Program.fetch(String) attempts=4 reason=\"no attempt left\""
+            "gave up retrying code=GAVE_UP method=LogsTest$Program.fetch(String) attempts=4 reason=\"no attempt left\""
                     + " failure=\"java.io.IOException: no route\"";
 
     @TempDir
@@ -69,8 +69,9 @@ class LogsTest {
     @Test
     void noSlf4j_errorStreamHasIt() throws Exception {
         assertThat(lines("none"))
-                .containsExactly("reknit: WARN gave up method=LogsTest$Program.fetch(String) attempts=4"
-                        + " reason=no attempt left failure=java.io.IOException: no route");
+                .containsExactly(
+                        "reknit: WARN gave up retrying code=GAVE_UP method=LogsTest$Program.fetch(String) attempts=4"
+                                + " reason=no attempt left failure=java.io.IOException: no route");
     }
 
     @Test

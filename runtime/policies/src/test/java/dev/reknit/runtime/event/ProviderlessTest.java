@@ -46,9 +46,9 @@ class ProviderlessTest {
                         .lines()
                         .filter(each -> each.startsWith("reknit")))
                 .containsExactly(
-                        "reknit: WARN gave up method=ProviderlessTest$Program.fetch(String) attempts=4 reason=no attempt left"
+                        "reknit: WARN gave up retrying code=GAVE_UP method=ProviderlessTest$Program.fetch(String) attempts=4 reason=no attempt left"
                                 + " failure=java.io.IOException: no route",
-                        "reknit: ERROR not woven class=a.B reason=too large");
+                        "reknit: ERROR class or member not woven code=CLASS_REFUSED class=a.B reason=too large");
         assertThat(process.waitFor()).isZero();
     }
 }

@@ -43,13 +43,13 @@ class Slf4jListenerTest {
                 new Event.AttemptFailed(SITE, 1, 4, 1_999_999, new IOException("no route")),
                 "reknit.retry",
                 Level.INFO,
-                "attempt failed, trying again method=Slf4jListenerTest.fetch(String) attempt=1 maxAttempts=4"
+                "attempt failed, trying again code=ATTEMPT_FAILED method=Slf4jListenerTest.fetch(String) attempt=1 maxAttempts=4"
                         + " delayMs=1 failure=\"java.io.IOException: no route\"");
         assertLine(
                 new Event.AttemptFailed(SITE, 2, 0, 0, null),
                 "reknit.retry",
                 Level.INFO,
-                "attempt failed, trying again method=Slf4jListenerTest.fetch(String) attempt=2"
+                "attempt failed, trying again code=ATTEMPT_FAILED method=Slf4jListenerTest.fetch(String) attempt=2"
                         + " maxAttempts=unlimited delayMs=0 failure=\"result not accepted\"");
     }
 
@@ -59,7 +59,7 @@ class Slf4jListenerTest {
                 new Event.CallRecovered(SITE, 2),
                 "reknit.retry",
                 Level.INFO,
-                "succeeded after retry method=Slf4jListenerTest.fetch(String) attempts=2");
+                "succeeded after retry code=CALL_RECOVERED method=Slf4jListenerTest.fetch(String) attempts=2");
     }
 
     @Test
@@ -68,7 +68,7 @@ class Slf4jListenerTest {
                 new Event.GaveUp(SITE, 4, "no attempt left", new IOException()),
                 "reknit.retry",
                 Level.WARN,
-                "gave up method=Slf4jListenerTest.fetch(String) attempts=4 reason=\"no attempt left\""
+                "gave up retrying code=GAVE_UP method=Slf4jListenerTest.fetch(String) attempts=4 reason=\"no attempt left\""
                         + " failure=java.io.IOException");
     }
 
@@ -78,7 +78,7 @@ class Slf4jListenerTest {
                 new Event.FallbackUsed(SITE, "cached", new IOException("a=\"b\\c\"")),
                 "reknit.fallback",
                 Level.INFO,
-                "fallback used method=Slf4jListenerTest.fetch(String) fallback=cached"
+                "fallback used code=FALLBACK_USED method=Slf4jListenerTest.fetch(String) fallback=cached"
                         + " failure=\"java.io.IOException: a=\\\"b\\\\c\\\"\"");
     }
 
@@ -88,7 +88,7 @@ class Slf4jListenerTest {
                 new Event.PlanFailed(SITE, new IllegalArgumentException("Retry.delay = -1; allowed: 0 or more")),
                 "reknit.plan",
                 Level.ERROR,
-                "policies not applied, the method runs unguarded method=Slf4jListenerTest.fetch(String)"
+                "policies not applied, the method runs unguarded code=PLAN_FAILED method=Slf4jListenerTest.fetch(String)"
                         + " failure=\"java.lang.IllegalArgumentException: Retry.delay = -1; allowed: 0 or more\"");
     }
 
@@ -98,9 +98,9 @@ class Slf4jListenerTest {
         listener.on(new Event.ClassRefused(null, "a.B", "first\nsecond"));
         assertThat(texts())
                 .containsExactly(
-                        "fallback used method=Slf4jListenerTest.fetch(String) fallback=cached"
+                        "fallback used code=FALLBACK_USED method=Slf4jListenerTest.fetch(String) fallback=cached"
                                 + " failure=\"java.io.IOException: two  lines {}\"",
-                        "not woven class=a.B reason=\"first second\"");
+                        "class or member not woven code=CLASS_REFUSED class=a.B reason=\"first second\"");
     }
 
     @Test
@@ -108,11 +108,12 @@ class Slf4jListenerTest {
         listener.on(new Event.GaveUp(SITE, 4, "no attempt left", null));
         assertThat(lines.list.get(0).getKeyValuePairs().stream().map(pair -> pair.key + "|" + pair.value))
                 .containsExactly(
+                        "code|GAVE_UP",
                         "method|Slf4jListenerTest.fetch(String)",
                         "attempts|4",
                         "reason|no attempt left",
                         "failure|result not accepted");
-        assertThat(lines.list.get(0).getKeyValuePairs().get(1).value).isEqualTo(4);
+        assertThat(lines.list.get(0).getKeyValuePairs().get(2).value).isEqualTo(4);
     }
 
     @Test
@@ -138,6 +139,27 @@ class Slf4jListenerTest {
         listener.on(new Event.GaveUp(SITE, 4, "no attempt left", null));
         listener.on(new Event.CallRecovered(new Site(String.class, "other()"), 2));
         assertThat(lines.list).hasSize(before + 2);
+    }
+
+    @Test
+    void floodOfOneCode_hidesNoOtherCodeOfTheSameRecordAndSite() {
+        for (int i = 0; i < 100; i++) {
+            listener.on(new Event.StateRestored(SITE, 1, null, ""));
+        }
+        listener.on(new Event.StateRestored(SITE, 1, null, "Cart.items"));
+        assertThat(texts()).last().asString().contains("code=STATE_RESTORED_IN_PART");
+    }
+
+    @Test
+    void storeNotice_hasItsOwnLevelAndKeepsWhatAsAStructuredField() {
+        assertLine(
+                StoreCode.BACKUP_FAILED.at("/data", "default", "/mnt/b", new IOException()),
+                "reknit.store",
+                Level.ERROR,
+                "backup failed code=BACKUP_FAILED store=default target=/mnt/b failure=java.io.IOException where=/data");
+        assertThat(lines.list.get(0).getKeyValuePairs())
+                .extracting(pair -> pair.key)
+                .containsExactly("code", "store", "target", "failure", "what", "where");
     }
 
     @Test

@@ -53,7 +53,7 @@ class MembersTest {
         assertThat(service.mirror.fetch("x")).isEqualTo("south");
         assertThat(members).first().isSameAs(south);
         assertThat(world.log())
-                .containsExactly("instances joined or left source=" + file + " joined=[east] left=[north] instances=2");
+                .containsExactly("code=POOL_CHANGED source=" + file + " joined=[east] left=[north] instances=2");
     }
 
     @Test
@@ -67,8 +67,8 @@ class MembersTest {
         service.mirror.fetch("x");
         world.time.advanceMillis(0);
         assertThat(world.log())
-                .containsExactly("list of instances not read, those known stay source=" + file
-                        + " failure=java.nio.file.NoSuchFileException: " + file);
+                .containsExactly(
+                        "code=POOL_UNREAD source=" + file + " failure=java.nio.file.NoSuchFileException: " + file);
         assertThat(service.mirror.fetch("x")).isEqualTo("north");
         Files.writeString(file, "south");
         world.time.advanceMillis(10_000);

@@ -9,6 +9,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.InstanceEvent;
+import dev.reknit.runtime.event.RuntimeCode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -109,8 +110,8 @@ class PoolArgumentsTest {
         }
 
         assertThat(world.events(Event.PolicyWithoutEffect.class))
-                .extracting(each -> each.reason().substring(0, 17))
-                .containsExactly("it is on a method", "from gives new ob");
+                .extracting(Event::eventCode)
+                .containsExactly(RuntimeCode.POOL_PROBE_IGNORED, RuntimeCode.POOL_INSTANCES_UNSTABLE);
     }
 
     @Test

@@ -115,7 +115,7 @@ class PoolStrategyTest {
             assertThat(slow).isCancelled();
         }
         assertThat(world.log())
-                .containsExactly("instance is slow, another is asked as well at=PoolStrategyTest$Service.fastest"
+                .containsExactly("code=INSTANCE_SLOW at=PoolStrategyTest$Service.fastest"
                         + " method=" + (asking == Asking.BLOCKING ? "fetch" : "future")
                         + " instance=a other=b waitedMs=50");
         a.answering("a");

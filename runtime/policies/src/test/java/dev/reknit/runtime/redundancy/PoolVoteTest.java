@@ -95,7 +95,7 @@ class PoolVoteTest {
         a.awaitCall();
         world.await(InstanceEjected.class);
         assertThat(world.log().get(0))
-                .isEqualTo("instance contradicts the majority at=PoolVoteTest$Service.votes method=" + method
+                .isEqualTo("code=INSTANCE_DISSENTED at=PoolVoteTest$Service.votes method=" + method
                         + " instance=a answer=no majority=yes");
         assertThat(outcome(asking.ask(service.votes, "x"))).isEqualTo("yes");
         assertThat(a.called).isEqualTo(1);

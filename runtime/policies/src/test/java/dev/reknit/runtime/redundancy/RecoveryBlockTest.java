@@ -232,10 +232,10 @@ class RecoveryBlockTest {
         String name = method.substring(0, method.indexOf('('));
         assertThat(world.log())
                 .containsExactly(
-                        "failed over at=" + site + " method=" + method + " from=" + name + " to="
+                        "code=FAILED_OVER at=" + site + " method=" + method + " from=" + name + " to="
                                 + alternate(mode, "Mirror") + " failure=java.io.IOException: down",
-                        "failed over at=" + site + " method=" + method + " from=" + alternate(mode, "Mirror") + " to="
-                                + alternate(mode, "Cache") + " failure=java.io.IOException: slow");
+                        "code=FAILED_OVER at=" + site + " method=" + method + " from=" + alternate(mode, "Mirror")
+                                + " to=" + alternate(mode, "Cache") + " failure=java.io.IOException: slow");
     }
 
     @ParameterizedTest

@@ -94,7 +94,7 @@ class RedundantFieldTest {
         Service service = new Service(a.failing(), b, c);
         assertThat(service.mirror.fetch("x")).isEqualTo("x from b");
         assertThat(world.log())
-                .containsExactly("failed over at=RedundantFieldTest$Service.mirror method=fetch from=a to=b"
+                .containsExactly("code=FAILED_OVER at=RedundantFieldTest$Service.mirror method=fetch from=a to=b"
                         + " failure=java.io.IOException: a is down");
     }
 
@@ -105,7 +105,7 @@ class RedundantFieldTest {
         service.mirror.fetch("x");
         assertThat(world.log())
                 .element(1)
-                .isEqualTo("instance ejected at=RedundantFieldTest$Service.mirror instance=a failures=2"
+                .isEqualTo("code=INSTANCE_EJECTED at=RedundantFieldTest$Service.mirror instance=a failures=2"
                         + " ejectionMs=10000 left=1 failure=java.io.IOException: a is down");
         world.time.advanceMillis(9_999);
         service.mirror.fetch("x");
@@ -114,12 +114,13 @@ class RedundantFieldTest {
         world.time.advanceMillis(1);
         service.mirror.fetch("x");
         assertThat(a.calls).isEqualTo(3);
-        assertThat(world.log().get(0)).contains("instance ejected", "failures=3", "ejectionMs=20000");
+        assertThat(world.log().get(0)).contains("code=INSTANCE_EJECTED", "failures=3", "ejectionMs=20000");
 
         a.failing(null);
         world.time.advanceMillis(20_000);
         assertThat(service.mirror.fetch("x")).isEqualTo("x from a");
-        assertThat(world.log()).containsExactly("instance back at=RedundantFieldTest$Service.mirror instance=a");
+        assertThat(world.log())
+                .containsExactly("code=INSTANCE_RETURNED at=RedundantFieldTest$Service.mirror instance=a");
         assertThat(service.mirror.fetch("x")).isEqualTo("x from a");
         assertThat(world.log()).isEmpty();
     }

@@ -57,7 +57,7 @@ class StageFailoverTest {
         a.pending.completeExceptionally(new CompletionException(new IOException("reset")));
         assertThat(result.toCompletableFuture()).isCompletedWithValue("x from b");
         assertThat(world.log())
-                .containsExactly("failed over at=StageFailoverTest$Service.mirror method=later from=a to=b"
+                .containsExactly("code=FAILED_OVER at=StageFailoverTest$Service.mirror method=later from=a to=b"
                         + " failure=java.io.IOException: reset");
     }
 
@@ -67,14 +67,15 @@ class StageFailoverTest {
         Mirror mirror = mirror();
         mirror.future("x");
         mirror.future("x");
-        assertThat(world.log()).element(1).asString().startsWith("instance ejected");
+        assertThat(world.log()).element(1).asString().startsWith("code=INSTANCE_EJECTED");
         mirror.future("x");
         assertThat(a.calls).isEqualTo(2);
 
         a.failing(null);
         world.time.advanceMillis(30_000);
         assertThat(mirror.future("x")).isCompletedWithValue("x from a");
-        assertThat(world.log()).containsExactly("instance back at=StageFailoverTest$Service.mirror instance=a");
+        assertThat(world.log())
+                .containsExactly("code=INSTANCE_RETURNED at=StageFailoverTest$Service.mirror instance=a");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.Fields;
 import java.util.List;
 import java.util.Queue;
@@ -28,7 +29,7 @@ final class World implements AutoCloseable {
         binding = environment.bind();
     }
 
-    /** The events as an operator reads them; forgets them. */
+    /** Returns the code and values of each event, and forgets the events. */
     List<String> log() {
         List<String> lines = events.stream().map(World::line).toList();
         events.clear();
@@ -37,9 +38,8 @@ final class World implements AutoCloseable {
 
     private static String line(Event event) {
         StringJoiner line = new StringJoiner(" ");
-        line.add(event.kind().message());
         Fields fields = (name, value) -> line.add(name + "=" + value);
-        event.fields(fields);
+        Events.fields(event, fields);
         return line.toString();
     }
 

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.quorum.QuorumException;
@@ -79,7 +79,7 @@ final class Shipping {
         needsSite = tenure.isNew() || settings.maxLossNanos() != Long.MAX_VALUE;
         backlog = new Backlog(environment.clock());
         meters = new MeterSet(environment.metrics(), name);
-        log = worker("log", settings.pause(), this::ship, "it cannot be shipped to " + site);
+        log = worker("log", settings.pause(), this::ship, StoreCode.SHIPPING_INTERRUPTED);
     }
 
     /**
@@ -121,7 +121,7 @@ final class Shipping {
                 return true;
             });
             Duration pause = settings.guard().length().dividedBy(3);
-            renewal = worker("lease", pause, () -> renew(needed), "its lease cannot be renewed");
+            renewal = worker("lease", pause, () -> renew(needed), StoreCode.SHIPPING_LEASE_RENEWAL_FAILED);
             renewal.start();
         }
 
@@ -138,20 +138,20 @@ final class Shipping {
     }
 
     private void startChores() {
-        chores.add(worker("sweep", CHORES, shipper::sweep, "what is needless cannot be deleted in " + site));
+        chores.add(worker("sweep", CHORES, shipper::sweep, StoreCode.SHIPPING_CLEANUP_FAILED));
         if (settings.backups() != null) {
             BackupShipper backups = new BackupShipper(settings.backups(), site, tenure, this::progress);
-            chores.add(worker("backups", CHORES, () -> ship(backups), "its backups cannot be shipped to " + site));
+            chores.add(worker("backups", CHORES, () -> ship(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
         }
         chores.forEach(Worker::start);
     }
 
-    private Worker worker(String job, Duration pause, Worker.Job work, String otherwise) {
+    private Worker worker(String job, Duration pause, Worker.Job work, StoreCode onFailure) {
         Worker worker = new Worker("reknit-ship-" + job + " " + name, pause, work, why -> {
             if (why instanceof StoreFailedException ended) {
                 fail(ended);
             } else if (!needsSite || contact.getNow(false)) {
-                tell(otherwise + ", which is tried again: " + explain(why));
+                report(onFailure, explain(why));
             }
         });
         workers.add(worker);
@@ -168,7 +168,7 @@ final class Shipping {
                 backlog.arrive(shipper.position());
                 if (trouble != null) {
                     trouble = null;
-                    tell("it is shipped to " + site + " again");
+                    environment.publish(StoreCode.SHIPPING_RESUMED.at(store, name, site));
                 }
                 signal();
             }
@@ -288,7 +288,7 @@ final class Shipping {
             chores.stream().map(Worker::round).toList().forEach(each -> await(each, COURTESY_NANOS));
             store.pruneRest();
         } else if (failure == null) {
-            tell("its last calls are not at " + site + " before the next run: " + trouble());
+            report(StoreCode.SHIPPING_INCOMPLETE, trouble());
         }
     }
 
@@ -329,7 +329,7 @@ final class Shipping {
             failure = why;
             workers.forEach(Worker::stop);
             if (contact.isDone()) {
-                tell(String.valueOf(why.getMessage()));
+                report(StoreCode.SHIPPING_FAILED, String.valueOf(why.getMessage()));
             }
             notifyAll();
         }
@@ -376,7 +376,7 @@ final class Shipping {
         return why instanceof QuorumException ? String.valueOf(why.getMessage()) : SharedFiles.explain(why);
     }
 
-    private void tell(String what) {
-        environment.publish(new StoreEvent.Noticed(store.toString(), what, null));
+    private void report(StoreCode code, String reason) {
+        environment.publish(code.at(store, name, site, reason));
     }
 }

@@ -2,7 +2,7 @@ package dev.reknit.runtime.shipping;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStoreProvider;
@@ -63,9 +63,7 @@ public final class StandbyStoreProvider implements StoreProvider {
             if (!isWhole(folder)) {
                 throw e;
             }
-            Environment.current()
-                    .publish(new StoreEvent.Noticed(
-                            folder.toString(), "it is read as it was fetched last. " + e.getMessage(), null));
+            Environment.current().publish(StoreCode.STANDBY_UPDATE_FAILED.at(folder, e.getMessage()));
         }
     }
 

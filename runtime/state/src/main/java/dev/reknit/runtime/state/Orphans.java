@@ -1,7 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -17,12 +17,7 @@ final class Orphans {
     static void tell(Marked part) {
         Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
         if (TOLD.size() < MOST && TOLD.add(type.getName())) {
-            Environment.current()
-                    .publish(new StoreEvent.Noticed(
-                            type.getName(),
-                            "An object is changed that was saved as a part of a durable object, which nobody refers to any more, so the change is"
-                                    + " not saved there; refer to the durable object as long as you use its parts",
-                            null));
+            Environment.current().publish(StoreCode.CHANGE_AFTER_COLLECTION.at(type.getName()));
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.store;
 
 import dev.reknit.Durability;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -201,7 +203,7 @@ public final class FolderStore implements Store {
         try {
             folder.close();
         } catch (IOException e) {
-            Notices.tell(folder, "closing the folder failed; what was acknowledged is safe", e);
+            Environment.current().publish(StoreCode.STORE_CLOSE_FAILED.at(folder, e));
         }
     }
 

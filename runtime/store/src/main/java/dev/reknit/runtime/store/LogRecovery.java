@@ -1,5 +1,7 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -131,8 +133,8 @@ final class LogRecovery {
     private void makeSafe(DataFile file, FileHeader header, SegmentScan last) throws IOException {
         Flaw torn = last.flaw();
         if (torn != null) {
-            String where = torn.file() + ", at byte " + torn.offset();
-            Notices.tell(folder, "the log was cut off: " + where + ": " + torn.text(), null);
+            Environment.current()
+                    .publish(StoreCode.JOURNAL_TAIL_TRUNCATED.at(folder, torn.file(), torn.offset(), torn.text()));
             Segments.zero(file, last.end(), header.extent());
         }
         rewrite(file, last.lastBatch(), last.end());

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -138,9 +139,7 @@ final class LogWriter implements Runnable {
 
     private void tellOfFailedPreparation(String full, Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        String what = "the next segment of the log could not be made ready: " + Advice.on(cause)
-                + ". It is tried again when " + full + " is full, and if that fails, the store ends";
-        Notices.tell(environment, folder, what, cause);
+        environment.publish(StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, Advice.on(cause), cause));
     }
 
     private CompletableFuture<DataFile> prepare() {
@@ -211,8 +210,7 @@ final class LogWriter implements Runnable {
             }
             segment.close();
         } catch (IOException | RuntimeException e) {
-            Notices.tell(
-                    environment, folder, "closing " + segment.name() + " failed; what was acknowledged is safe", e);
+            environment.publish(StoreCode.JOURNAL_CLOSE_FAILED.at(folder, segment.name(), e));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -149,7 +151,7 @@ public final class Repair {
             Segments.zero(file, cut.end(), bytes);
             file.force();
         }
-        Notices.tell(folder, cut.name() + " was cut off behind record " + (cut.next() - 1), null);
+        Environment.current().publish(StoreCode.REPAIR_JOURNAL_TRUNCATED.at(folder, cut.name(), cut.next() - 1));
     }
 
     private void copy(DataFile from, String name) throws IOException {
@@ -171,7 +173,7 @@ public final class Repair {
         folder.rename(name, aside);
         folder.sync();
         setAside.add(aside);
-        Notices.tell(folder, name + " was set aside as " + aside, null);
+        Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(folder, name, aside));
     }
 
     private String unused(String name) throws IOException {

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -52,7 +54,7 @@ final class SnapshotFile {
         try {
             deleteUnborn(folder);
         } catch (IOException e) {
-            Notices.tell(folder, UNBORN + " could not be deleted; the next snapshot will try again", e);
+            Environment.current().publish(StoreCode.SNAPSHOT_CLEANUP_FAILED.at(folder, UNBORN, e));
         }
     }
 

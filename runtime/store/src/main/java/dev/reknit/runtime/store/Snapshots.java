@@ -1,5 +1,7 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -99,7 +101,7 @@ public final class Snapshots {
             if (read.snapshot() != null) {
                 found.add(read.snapshot());
             } else {
-                Notices.tell(folder, "snapshot " + number + " is damaged and left out: " + read.flaw(), null);
+                Environment.current().publish(StoreCode.SNAPSHOT_HEADER_DAMAGED.at(folder, number, read.flaw()));
             }
         } catch (NoSuchFileException gone) {
             // It was deleted meanwhile.

@@ -8,6 +8,7 @@ import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.nio.ByteBuffer;
@@ -154,9 +155,7 @@ class ConstructedStateTest {
 
         try (World next = new World(disk)) {
             assertThat(new Ticket(2, "A").note.count).isEqualTo(1);
-            assertThat(notices(next, "final"))
-                    .singleElement()
-                    .asString()
+            assertThat(next.value(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "fields"))
                     .contains("Ticket.id", "Ticket.seat")
                     .doesNotContain("Ticket.hall");
         }
@@ -173,7 +172,7 @@ class ConstructedStateTest {
             bob.add(1);
             Checkpoints.checkpoint(ann);
             Checkpoints.checkpoint(bob);
-            assertThat(notices(world, "comes back as two")).hasSize(shared ? 1 : 0);
+            assertThat(world.events(StoreCode.STATE_SHARED)).hasSize(shared ? 1 : 0);
         }
     }
 
@@ -197,18 +196,11 @@ class ConstructedStateTest {
         try (World world = new World(disk)) {
             Picture picture = new Picture();
             picture.view();
-            assertThat(notices(world, "byte[]")).isEmpty();
+            assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
             ByteBuffer.wrap(picture.pixels()).put((byte) 7);
             picture.view();
             picture.view();
-            assertThat(notices(world, "byte[]")).hasSize(1);
+            assertThat(world.value(StoreCode.LARGE_OBJECT_UNTRACKED, "class")).isEqualTo("byte[]");
         }
-    }
-
-    private static List<String> notices(World world, String words) {
-        return world.events(StoreEvent.Noticed.class).stream()
-                .map(Object::toString)
-                .filter(each -> each.contains(words))
-                .toList();
     }
 }

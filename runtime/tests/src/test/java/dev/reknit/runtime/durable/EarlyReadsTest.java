@@ -7,6 +7,8 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Durability;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.event.EventCode;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.ForwardingStore;
 import dev.reknit.runtime.store.Store;
@@ -249,10 +251,8 @@ class EarlyReadsTest {
             assertThat(notices(world)).isEmpty();
             assertThat(store.isSafeAfter(() -> writer.call.accept(hall), read)).isFalse();
             assertThat(store.isSafeAfter(() -> hall.take("A2"), hall::count)).isFalse();
-            assertThat(notices(world))
-                    .singleElement()
-                    .asString()
-                    .contains("Hall", reader.method + " has read ", "a crash can take back", "@Checkpointed");
+            assertThat(notices(world)).containsExactly(StoreCode.READ_BEFORE_DURABLE);
+            assertThat(world.value(StoreCode.READ_BEFORE_DURABLE, "method")).endsWith(reader.method);
         }
     }
 
@@ -264,7 +264,7 @@ class EarlyReadsTest {
                             () -> hall.take("A1"),
                             () -> assertThat(hall.takeAndCount("B1")).isEqualTo(3)))
                     .isTrue();
-            assertThat(notices(world)).singleElement().asString().contains("harmless if the call itself has it read");
+            assertThat(notices(world)).containsExactly(StoreCode.READ_UNCOMMITTED);
         }
     }
 
@@ -276,10 +276,9 @@ class EarlyReadsTest {
             ADDED.set(() -> CompletableFuture.supplyAsync(hall::count).join());
             writer.call.accept(hall);
             hall.take("A2");
-            assertThat(notices(world))
-                    .singleElement()
-                    .asString()
-                    .contains("Hall", "count() has read ", "during a call of another thread", "@Checkpointed");
+            assertThat(notices(world)).containsExactly(StoreCode.READ_UNCOMMITTED);
+            assertThat(world.value(StoreCode.READ_UNCOMMITTED, "method")).endsWith("count()");
+            assertThat(world.value(StoreCode.READ_UNCOMMITTED, "object")).contains("Hall");
         }
     }
 
@@ -318,9 +317,9 @@ class EarlyReadsTest {
         return hall;
     }
 
-    private static List<String> notices(World world) {
+    private static List<EventCode> notices(World world) {
         return world.events(StoreEvent.Noticed.class).stream()
-                .map(StoreEvent.Noticed::what)
+                .map(StoreEvent.Noticed::eventCode)
                 .toList();
     }
 

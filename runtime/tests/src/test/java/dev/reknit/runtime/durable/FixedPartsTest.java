@@ -7,6 +7,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.AbstractMap;
@@ -260,7 +261,8 @@ class FixedPartsTest {
         save(() -> Arrays.asList("red"));
         try (World world = new World(disk)) {
             assertThat(new Holder(() -> Arrays.asList("red", "green")).part).isEqualTo(List.of("red", "green"));
-            assertThat(world.events(StoreEvent.Noticed.class).toString()).contains("a list of Arrays.asList");
+            assertThat(world.value(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "fields"))
+                    .contains("a list of Arrays.asList");
         }
     }
 }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.Events;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.reflect.InvocationTargetException;
@@ -277,7 +278,9 @@ class HandedOutTest {
                 checkpointAndLookAgain(shop);
                 row[0] = now;
             }
-            assertThat(lateFinds(world)).hasSize(warnings).allMatch(each -> each.contains("Some String[] of shop"));
+            assertThat(lateFinds(world))
+                    .hasSize(warnings)
+                    .allMatch(each -> each.contains("object=shop class=java.lang.String[]"));
         }
     }
 
@@ -306,9 +309,8 @@ class HandedOutTest {
     }
 
     private static List<String> lateFinds(World world) {
-        return world.events(StoreEvent.Noticed.class).stream()
-                .map(Object::toString)
-                .filter(each -> each.contains("Only a checkpoint has found that"))
+        return world.events(StoreCode.CHANGE_DETECTED_LATE).stream()
+                .map(Events::line)
                 .toList();
     }
 

@@ -7,7 +7,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -374,8 +374,8 @@ class KeysOfObjectsTest {
         }
         try (World world = new World(disk)) {
             assertThat(new Words(true).all).hasSize(1);
-            assertThat(world.events(StoreEvent.Noticed.class).toString())
-                    .contains("keys of a java.util.TreeSet that were saved apart are equal now");
+            assertThat(world.value(StoreCode.RECOVERY_ENTRIES_DROPPED, "collections"))
+                    .isEqualTo("java.util.TreeSet");
         }
     }
 }

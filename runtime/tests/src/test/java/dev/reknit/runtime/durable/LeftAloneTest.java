@@ -7,7 +7,8 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.CheckpointEvent;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.Events;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.ref.WeakReference;
@@ -304,8 +305,10 @@ class LeftAloneTest {
                 System.gc();
             }
             leaf.size++;
-            assertThat(world.events(StoreEvent.Noticed.class).toString())
-                    .contains("Leaf", "refer to the durable object as long as you use its parts");
+            assertThat(world.events(StoreCode.CHANGE_AFTER_COLLECTION))
+                    .anySatisfy(each -> assertThat(Events.values(each).get("where"))
+                            .asString()
+                            .endsWith("Leaf"));
         }
     }
 

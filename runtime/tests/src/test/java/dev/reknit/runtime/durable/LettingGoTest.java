@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.event.Events;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -208,13 +210,13 @@ class LettingGoTest {
             for (int i = 0; i < 2; i++) {
                 Moved unused = new Moved.First("a" + i);
             }
-            assertThat(world.events(StoreEvent.Noticed.class))
-                    .extracting(StoreEvent.Noticed::what)
+            assertThat(world.events(StoreCode.RECOVERY_CLASS_UNCLAIMED))
+                    .map(Events::values)
                     .satisfiesExactly(
-                            told -> assertThat(told)
-                                    .contains("@FormerNames(\"app.Rack\")")
-                                    .contains(Moved.First.class.getName()),
-                            told -> assertThat(told).contains("@FormerNames(\"" + Box.class.getName() + "\")"));
+                            values -> assertThat(values)
+                                    .containsEntry("storedClass", "app.Rack")
+                                    .containsEntry("newClass", Moved.First.class.getName()),
+                            values -> assertThat(values).containsEntry("storedClass", Box.class.getName()));
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
@@ -234,10 +235,8 @@ class OutboxTest {
     void releaseWhileTheHandlerThrows_isTold_andTheNextObjectDelivers() {
         try (World world = new World(disk)) {
             Checkpoints.release(undeliverable());
-            assertThat(world.events(StoreEvent.Noticed.class))
-                    .singleElement()
-                    .satisfies(each ->
-                            assertThat(each.what()).contains("released with 1 undelivered in its outbox letters"));
+            assertThat(world.value(StoreCode.OUTBOX_NOT_DRAINED, "outbox")).isEqualTo("letters");
+            assertThat(world.value(StoreCode.OUTBOX_NOT_DRAINED, "messages")).isEqualTo("1");
             Checkpoints.release(new Letters(tell));
             assertThat(told).containsExactly("one");
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.ref.Reference;
@@ -78,8 +79,8 @@ class PartsAfterReleaseTest {
             Checkpoints.checkpoint(cart);
             Checkpoints.release(cart);
             line.count++;
-            assertThat(world.events(StoreEvent.Noticed.class).toString())
-                    .contains("cart, or a part that it had, was changed after its end", "was released");
+            assertThat(world.value(StoreCode.CHANGE_AFTER_CLOSE, "object")).endsWith("cart");
+            assertThat(world.value(StoreCode.CHANGE_AFTER_CLOSE, "closedBy")).contains("released");
             Reference.reachabilityFence(cart);
         }
     }

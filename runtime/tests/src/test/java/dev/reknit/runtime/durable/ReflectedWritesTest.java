@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.event.EventCode;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
@@ -77,7 +79,9 @@ class ReflectedWritesTest {
         seen.add(5);
         checkpoint(seen, inFile);
 
-        assertThat(notices()).hasSize(size == LARGE ? 1 : 0).allMatch(each -> each.contains("its methods lead to"));
+        assertThat(notices())
+                .hasSize(size == LARGE ? 1 : 0)
+                .allMatch(each -> each == StoreCode.REFLECTIVE_WRITE_POSSIBLE);
         assertThat(afterCrash(ReflectingLines::new).total()).isEqualTo(5);
     }
 
@@ -111,7 +115,9 @@ class ReflectedWritesTest {
         assertThat(notices()).isEmpty();
         pass(2, unseen);
 
-        assertThat(notices()).singleElement().asString().contains("some Line was changed past its woven code");
+        assertThat(notices()).containsExactly(StoreCode.REFLECTIVE_WRITE_DETECTED);
+        assertThat(world.value(StoreCode.REFLECTIVE_WRITE_DETECTED, "changedClass"))
+                .isEqualTo("Line");
         unseen.add(2);
         checkpoint(unseen, inFile);
         assertThat(afterCrash(Unseen::new).total()).isEqualTo(7);
@@ -227,9 +233,9 @@ class ReflectedWritesTest {
         return construction.get();
     }
 
-    private List<String> notices() {
+    private List<EventCode> notices() {
         return world.events(StoreEvent.Noticed.class).stream()
-                .map(StoreEvent.Noticed::what)
+                .map(StoreEvent.Noticed::eventCode)
                 .toList();
     }
 }

@@ -14,6 +14,7 @@ import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
 import dev.reknit.runtime.event.InstanceEvent;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.redundancy.Aligned;
 import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.testkit.VirtualTime;
@@ -301,10 +302,7 @@ class ReplicasTest {
         assertThat(notes.id()).isNotNull();
         assertThat(List.of(notes).indexOf(notes)).isZero();
         assertThat(world.events(InstanceEvent.Dissented.class)).isEmpty();
-        assertThat(world.events(ReplicaEvent.Behind.class))
-                .singleElement()
-                .extracting("reason")
-                .asString()
+        assertThat(world.value(RuntimeCode.REPLICA_CALL_NOT_REPLICATED, "reason"))
                 .startsWith("the method is given what cannot be copied");
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.EventCode;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -62,6 +63,15 @@ final class World implements AutoCloseable {
 
     <E extends Event> List<E> events(Class<E> type) {
         return events.of(type);
+    }
+
+    List<Event> events(EventCode code) {
+        return events.withCode(code);
+    }
+
+    /** Returns a value of the only event with a code, as a string. */
+    String value(EventCode code, String field) {
+        return String.valueOf(events.valuesOf(code).get(field));
     }
 
     /** Constructs objects in a process that crashes then, and gives the methods whose calls did something else than at first. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.crash.Fault;
@@ -60,9 +60,8 @@ class FullDiskTest {
         append(log, HALF);
         attemptInVain(fault);
         append(log, 1); // Behind the attempt, on the thread that tells.
-        assertThat(events.only(StoreEvent.Noticed.class).what())
-                .startsWith("the next segment of the log could not be made ready: ")
-                .endsWith("It is tried again when 00000000000000000001.log is full, and if that fails, the store ends");
+        assertThat(events.valuesOf(StoreCode.JOURNAL_PREALLOCATION_FAILED))
+                .containsEntry("segment", "00000000000000000001.log");
         append(log, 20);
         log.close();
         assertThat(log.failure()).isNull();

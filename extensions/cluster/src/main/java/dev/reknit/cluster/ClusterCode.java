@@ -1,0 +1,54 @@
+package dev.reknit.cluster;
+
+import static dev.reknit.runtime.event.Severity.ERROR;
+import static dev.reknit.runtime.event.Severity.INFO;
+import static dev.reknit.runtime.event.Severity.WARN;
+
+import dev.reknit.runtime.event.Condition;
+import dev.reknit.runtime.event.Severity;
+
+/** The codes of {@link ClusterEvent}. */
+public enum ClusterCode implements Condition {
+    CLUSTER_AWAITING_ADMISSION(INFO, "new member waiting for admission", "", ""),
+    CLUSTER_LEADER_ELECTED(INFO, "leader elected", "", ""),
+    CLUSTER_NO_LEADER(WARN, "no majority reachable, calls are rejected", "", ""),
+    CLUSTER_SNAPSHOT_INSTALLED(INFO, "snapshot installed from the leader", "", ""),
+    CLUSTER_OBJECT_STUCK(ERROR, "object stopped, this application version cannot apply a call", "", ""),
+    CLUSTER_CALL_SKIPPED(WARN, "replicated call skipped", "", ""),
+    CLUSTER_OBJECT_DIVERGED(ERROR, "object diverged from other members, stopped until repaired", "", ""),
+    CLUSTER_OBJECT_REPAIRED(INFO, "object repaired from another member", "object from", ""),
+    CLUSTER_MEMBER_REBUILT(WARN, "member is rebuilt from the others", "reason oldFiles", ""),
+    CLUSTER_DIVERGENCE_UNRESOLVED(
+            WARN,
+            "object differs between members, no majority yet",
+            "object groups",
+            "construct the object on all members, with the same application version"),
+    CLUSTER_OBJECT_NOT_SAVED(ERROR, "object cannot be saved, all its calls are retained", "object failure", ""),
+    CLUSTER_MAINTENANCE_FAILED(WARN, "cluster maintenance failed, retrying", "reason", ""),
+    CLUSTER_REBUILD_BLOCKED(ERROR, "member cannot be rebuilt without a majority of the others", "reason", ""),
+    CLUSTER_SERVER_RESTARTING(WARN, "Raft server stopped, restarting", "reason", ""),
+    CLUSTER_ADMISSION_REJECTED(ERROR, "member not admitted to the cluster", "reason", ""),
+    CLUSTER_MEMBER_LISTS_DIFFER(ERROR, "members are configured with different member lists", "reason", ""),
+    CLUSTER_UNAUTHENTICATED(
+            WARN,
+            "cluster port accepts unauthenticated connections",
+            "address setting",
+            "set the property; anyone who reaches the port can read and change all objects"),
+    CLUSTER_FILES_UNENCRYPTED(
+            WARN,
+            "encryption covers backups, but not the Raft log and snapshots",
+            "folder",
+            "keep the folder on an encrypted disk");
+
+    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    private final Definition definition;
+
+    ClusterCode(Severity severity, String message, String fields, String fix) {
+        definition = new Definition("cluster", severity, message, fields, fix);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

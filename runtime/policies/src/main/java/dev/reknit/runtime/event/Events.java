@@ -1,0 +1,45 @@
+package dev.reknit.runtime.event;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renders events with their code, for listeners that display or export them. The code is the first field, {@code code}.
+ * If an application's event has a field of that name itself, the code is named {@code eventCode}.
+ */
+public final class Events {
+    private Events() {}
+
+    /** Returns the name of the code and all values of an event by field name, in log order. */
+    public static Map<String, @Nullable Object> values(Event event) {
+        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        fields(event, values::put);
+        return values;
+    }
+
+    /** Passes on the name of the code, then the values of an event. */
+    public static void fields(Event event, Fields to) {
+        boolean[] taken = {false};
+        if (event instanceof ExtensionEvent) {
+            event.fields((name, value) -> taken[0] |= name.equals("code"));
+        }
+        to.put(taken[0] ? "eventCode" : "code", event.eventCode().name());
+        event.fields(to);
+    }
+
+    /** Returns the headline and the {@code name=value} pairs for a console: on one line, without quotes or aliases. */
+    public static String line(Event event) {
+        StringBuilder line = new StringBuilder(event.message());
+        fields(event, new Fields() {
+            @Override
+            public void put(String name, @Nullable Object value) {
+                line.append(' ').append(name).append('=').append(LogFormat.oneLine(value));
+            }
+
+            @Override
+            public void putAlias(String name, @Nullable Object value) {}
+        });
+        return line.toString();
+    }
+}

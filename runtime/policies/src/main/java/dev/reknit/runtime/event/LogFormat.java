@@ -1,0 +1,59 @@
+package dev.reknit.runtime.event;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Writes and reads {@code name=value} pairs, each preceded by a space. */
+final class LogFormat {
+    /** Possessive quantifiers keep the matcher from recursing on long values. */
+    private static final Pattern TYPED_PAIR = Pattern.compile(" (\\w+)=(?:(-?\\d+)|\"((?:[^\"\\\\]++|\\\\.)*+)\")");
+
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+
+    private LogFormat() {}
+
+    /** Appends a pair, with quotes only where the value needs them. */
+    static void append(StringBuilder line, String name, @Nullable Object value) {
+        String text = oneLine(value);
+        boolean quoted = text.isEmpty() || text.indexOf(' ') >= 0 || text.indexOf('"') >= 0 || text.indexOf('=') >= 0;
+        line.append(' ').append(name).append('=').append(quoted ? quote(text) : text);
+    }
+
+    /** Appends a pair, with quotes unless the value is a {@code Long}. */
+    static void appendTyped(StringBuilder line, String name, Object value) {
+        line.append(' ').append(name).append('=').append(value instanceof Long ? value : quote(oneLine(value)));
+    }
+
+    /** Reads the output of {@link #appendTyped} from an index to the end; returns null for any other text. */
+    static @Nullable Map<String, Object> parseTyped(String line, int from) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        Matcher pair = TYPED_PAIR.matcher(line);
+        for (int at = from; at < line.length(); at = pair.end()) {
+            if (!pair.region(at, line.length()).lookingAt()) {
+                return null;
+            }
+            try {
+                String number = pair.group(2);
+                values.put(
+                        pair.group(1),
+                        number != null
+                                ? Long.valueOf(number)
+                                : ESCAPE.matcher(pair.group(3)).replaceAll("$1"));
+            } catch (NumberFormatException tooLarge) {
+                return null;
+            }
+        }
+        return values;
+    }
+
+    static String oneLine(@Nullable Object value) {
+        return String.valueOf(value).replace('\n', ' ').replace('\r', ' ');
+    }
+
+    private static String quote(String text) {
+        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+}

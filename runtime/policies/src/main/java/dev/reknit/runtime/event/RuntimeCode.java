@@ -1,0 +1,76 @@
+package dev.reknit.runtime.event;
+
+import static dev.reknit.runtime.event.Severity.DEBUG;
+import static dev.reknit.runtime.event.Severity.ERROR;
+import static dev.reknit.runtime.event.Severity.INFO;
+import static dev.reknit.runtime.event.Severity.WARN;
+
+/** The codes for ineffective policies, leases and replicas, and for failures of the runtime and the agent. */
+public enum RuntimeCode implements Condition {
+    DEFERRED_RESULT_UNGUARDED("plan", WARN, "deferred work of a result is not guarded", "resultType fix", ""),
+    POOL_TOO_SMALL_FOR_OUTLIERS(
+            "plan",
+            WARN,
+            "pool too small for outlier detection",
+            "outlierFactor",
+            "add instances or lower the factor: 1.9 needs five instances, 1.3 needs three"),
+    POOL_INSTANCES_UNSTABLE(
+            "plan",
+            WARN,
+            "pool source keeps returning new objects, so none is ever ejected",
+            "",
+            "keep the instances in a field, or use Members"),
+    POOL_STATE_NOT_TRANSFERRED(
+            "plan",
+            WARN,
+            "state of Stateful instances is not transferred",
+            "class",
+            "set strategy = VOTE, or give the class replicas"),
+    POOL_PROBE_IGNORED(
+            "plan",
+            WARN,
+            "@Probe on an implementation class ignored",
+            "class fieldType",
+            "put @Probe on a method of the field's type"),
+    LOCK_ACQUIRED("lock", DEBUG, "lock acquired", "", ""),
+    LEADERSHIP_ACQUIRED("lock", INFO, "leadership acquired", "", ""),
+    LEADER_ELECTION_FAILED("lock", WARN, "leader election failed, this process does not lead", "failure", ""),
+    LEADER_STORE_UNUSABLE("lock", ERROR, "lease store unusable, @LeaderOnly method skipped", "method failure", ""),
+    LEASE_RENEWAL_FAILED("lock", WARN, "lease not renewed, retrying", "failure", ""),
+    LEASE_RELEASE_FAILED("lock", WARN, "lease not released, it will expire", "failure", ""),
+    LEASE_LOST("lock", ERROR, "lease lost, its holder was interrupted", "reason", ""),
+    INSTANCE_SYNCHRONIZED("redundancy", INFO, "instance state synchronized", "", ""),
+    REPLICA_PROMOTED("redundancy", WARN, "standby promoted to primary", "", ""),
+    REPLICA_CALL_NOT_REPLICATED(
+            "redundancy", WARN, "call runs on the primary only, standbys copy the state", "reason", ""),
+    REPLICA_LOAD_FAILED("redundancy", WARN, "standby could not load the state", "replica failure", ""),
+    APPLICATION_NOTICE("extension", WARN, "notice published by the application", "", ""),
+    LISTENER_FAILED("runtime", WARN, "event listener failed", "listener failure", ""),
+    SERVICE_PROVIDER_SKIPPED("runtime", WARN, "service provider could not be loaded", "service failure", ""),
+    CONTEXT_CARRIER_FAILED(
+            "runtime", WARN, "context carrier failed, its context is not propagated", "carrier failure", ""),
+    MONITORING_START_FAILED("runtime", ERROR, "JMX and metric exporters not started", "failure", ""),
+    OBSERVER_FAILED("runtime", WARN, "observer failed to start", "observer failure", ""),
+    MBEAN_REGISTRATION_FAILED("runtime", WARN, "MBean not registered", "name failure", ""),
+    MBEAN_REMOVAL_FAILED("runtime", WARN, "MBean not unregistered", "name failure", ""),
+    AGENT_START_FAILED("agent", ERROR, "agent not started, classes are not woven", "failure", ""),
+    AGENT_OPTION_INVALID("agent", WARN, "invalid agent option ignored", "reason", ""),
+    AGENT_RULES_INVALID("agent", ERROR, "invalid rule file ignored", "reason", ""),
+    AGENT_RULES_NOT_UTF8("agent", WARN, "rule file is not UTF-8", "reason", ""),
+    AGENT_WEAVER_FAILED("agent", ERROR, "weaver failed, class loaded unwoven", "class", ""),
+    AGENT_REPORT_FAILED("agent", WARN, "weave report not written", "file failure", ""),
+    AGENT_SLF4J_UNUSABLE(
+            "agent", WARN, "SLF4J unusable, logging to stderr", "loader failure", "use SLF4J 1.7 or newer");
+
+    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    private final Definition definition;
+
+    RuntimeCode(String topic, Severity severity, String message, String fields, String fix) {
+        definition = new Definition(topic, severity, message, fields, fix);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}

@@ -1,0 +1,158 @@
+package dev.reknit.runtime.event;
+
+import static dev.reknit.runtime.event.Severity.ERROR;
+import static dev.reknit.runtime.event.Severity.INFO;
+import static dev.reknit.runtime.event.Severity.WARN;
+
+import org.jspecify.annotations.Nullable;
+
+/** The codes of {@link StoreEvent.Noticed}: conditions of stores, backups, shipping and durable objects. */
+public enum StoreCode implements Condition {
+    BACKUP_FAILED(ERROR, "backup failed", "store target failure", ""),
+    BACKUP_TARGET_MISSING(
+            WARN,
+            "backups are configured but have no target",
+            "store setting",
+            "set the property; no backups are made without it"),
+    BACKUP_AHEAD_OF_STORE(
+            WARN,
+            "latest backup is ahead of the store",
+            "store target backup keptAs",
+            "if the store was lost, stop the application and restore this backup"),
+    RESTORE_COMPLETED(INFO, "point-in-time restore completed", "store time objects undo", ""),
+    FILE_ROLLBACK_FAILED(ERROR, "files could not be rolled back", "failure", ""),
+    FILE_ROLLBACK_MISSED(WARN, "files of an interrupted call were not rolled back", "file fix", ""),
+    FILE_BACKUP_CLOSE_FAILED(WARN, "backup repository could not be closed", "failure", ""),
+    SHIPPING_INTERRUPTED(WARN, "shipping to the standby site interrupted, retrying", "store site reason", ""),
+    SHIPPING_RESUMED(INFO, "shipping to the standby site resumed", "store site", ""),
+    SHIPPING_INCOMPLETE(WARN, "latest calls not shipped before shutdown", "store site reason", ""),
+    SHIPPING_FAILED(ERROR, "shipping stopped, the store rejects writes", "store site reason", ""),
+    SHIPPING_LEASE_RENEWAL_FAILED(WARN, "lease of the primary site not renewed, retrying", "store site reason", ""),
+    SHIPPING_CLEANUP_FAILED(WARN, "obsolete files at the standby site not deleted, retrying", "store site reason", ""),
+    SHIPPING_BACKUPS_FAILED(WARN, "backups not shipped to the standby site, retrying", "store site reason", ""),
+    STANDBY_UPDATE_FAILED(WARN, "standby copy not updated, reads may be stale", "reason", ""),
+    QUORUM_MEMBER_UNAVAILABLE(WARN, "quorum member unavailable", "reason", ""),
+    QUORUM_MEMBER_AVAILABLE(INFO, "quorum member available again", "", ""),
+    DATABASE_RETRYING(WARN, "database operation failed, retrying", "reason failure", ""),
+    DATABASE_DECISION_TABLE_MISSING(
+            ERROR,
+            "transaction decision table could not be created",
+            "table failure",
+            "create the table; @Atomic methods need it to commit this database with durable objects"),
+    DATABASE_LEASE_LOST(ERROR, "store taken over by another process", "holder", ""),
+    DATABASE_LEASE_RENEWAL_FAILED(WARN, "store lease not renewed, another process may take over", "failure", ""),
+    STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
+    STORE_CLOSE_FAILED(WARN, "store could not be closed cleanly", "failure", ""),
+    STORE_SHUTDOWN_TASK_FAILED(ERROR, "shutdown task of a store failed", "failure", ""),
+    STORE_PURGE_FAILED(WARN, "records of deleted objects not purged from the journal", "store failure", ""),
+    DIRECTORY_FSYNC_UNSUPPORTED(
+            WARN,
+            "file system cannot fsync directories, a power failure may lose new files",
+            "",
+            "keep the store on a local disk"),
+    JOURNAL_TAIL_TRUNCATED(WARN, "torn write at the end of the journal discarded", "file offset reason", ""),
+    JOURNAL_PREALLOCATION_FAILED(
+            WARN,
+            "next journal segment could not be allocated",
+            "segment reason failure",
+            "remove the cause before the current segment is full, or the store fails"),
+    JOURNAL_CLOSE_FAILED(WARN, "journal segment could not be closed", "segment failure", ""),
+    JOURNAL_ENTRIES_LARGE(
+            WARN,
+            "journaled calls repeatedly write large entries",
+            "object bytes",
+            "make all changes in @Journaled methods, iterate over ordered maps only, and avoid atomics"),
+    SNAPSHOT_HEADER_DAMAGED(ERROR, "snapshot with a damaged header skipped", "snapshot reason", ""),
+    SNAPSHOT_CLEANUP_FAILED(WARN, "incomplete snapshot file not deleted", "file failure", ""),
+    REPAIR_JOURNAL_TRUNCATED(WARN, "repair truncated the journal", "file lastPosition", ""),
+    REPAIR_FILE_QUARANTINED(WARN, "repair quarantined a file", "file renamedTo", ""),
+    RECOVERY_ENTRIES_DROPPED(
+            ERROR,
+            "recovery dropped collection entries whose keys collide or changed",
+            "object collections",
+            "restore the former equals or comparator; older checkpoints have the entries until they are pruned"),
+    RECOVERY_FINAL_FIELDS_DIFFER(
+            WARN,
+            "final fields keep constructor values instead of saved values",
+            "object fields",
+            "remove final to recover the saved values, or mark the fields @Ephemeral"),
+    RECOVERY_CLASS_UNCLAIMED(
+            WARN,
+            "stored objects belong to no @Checkpointed class",
+            "storedClass newClass",
+            "if the class was renamed or moved, add @FormerNames with the stored name before it saves anything"),
+    OUTBOX_NOT_DRAINED(WARN, "object released with undelivered outbox messages", "object outbox messages", ""),
+    CHANGE_AFTER_CLOSE(
+            ERROR,
+            "change to a closed durable object not saved",
+            "object closedBy",
+            "let callers finish before the object or its store is closed"),
+    CHANGE_AFTER_COLLECTION(
+            WARN,
+            "change not saved, its durable owner was garbage collected",
+            "",
+            "keep a reference to the durable object while you use objects reachable from it"),
+    CHANGE_DETECTED_LATE(
+            WARN,
+            "change outside of journaled calls found only by a checkpoint",
+            "object class",
+            "make the change in a @Journaled method; a crash before the checkpoint loses it"),
+    LARGE_OBJECT_UNTRACKED(
+            WARN,
+            "outside changes to a large object are saved only by checkpoints",
+            "object class maxElements",
+            "change it in a @Journaled method, or call Checkpoints.checkpoint"),
+    STATE_SHARED(
+            WARN,
+            "object shared by two durable objects is recovered as two copies",
+            "class object other",
+            "keep it in one and its key in the other, or make it durable itself"),
+    REFLECTIVE_WRITE_POSSIBLE(
+            WARN,
+            "class writes by reflection, so checkpoints compare its whole state",
+            "class",
+            "call setters instead"),
+    REFLECTIVE_WRITE_DETECTED(
+            WARN,
+            "write bypassed woven code, so checkpoints compare the whole state",
+            "class changedClass",
+            "call setters instead of using reflection; a crash can lose such a write until it is detected"),
+    READ_BEFORE_DURABLE(
+            WARN,
+            "method read state that was not yet durable",
+            "method object",
+            "annotate the reading method with @Checkpointed to make it wait"),
+    READ_UNCOMMITTED(
+            WARN,
+            "method read state during a call of another thread",
+            "method object",
+            "annotate the reading method with @Checkpointed, unless it is part of that call, as in a parallel stream");
+
+    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    private final Definition definition;
+
+    StoreCode(Severity severity, String message, String fields, String fix) {
+        definition = new Definition("store", severity, message, fields, fix);
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+
+    /**
+     * Creates an event with this code.
+     *
+     * @param where the location of the store
+     * @param values as for {@link #with}; a {@code Throwable} among them also becomes the failure of the event
+     */
+    public StoreEvent.Noticed at(Object where, @Nullable Object... values) {
+        Throwable failure = null;
+        for (Object each : values) {
+            if (each instanceof Throwable thrown) {
+                failure = thrown;
+            }
+        }
+        return new StoreEvent.Noticed(where.toString(), with(values).text(), failure);
+    }
+}

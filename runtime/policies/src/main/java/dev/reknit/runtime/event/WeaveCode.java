@@ -1,0 +1,42 @@
+package dev.reknit.runtime.event;
+
+/** The codes of {@link Event.AnnotationDoubtful}: warnings of the weaver that the agent logs. */
+public enum WeaveCode implements Condition {
+    ANNOTATION_NOT_APPLIED("annotation not applied"),
+    ANNOTATION_LEFT_TO_ASPECTJ("class already woven by AspectJ"),
+    ATTRIBUTE_INEFFECTIVE("annotation attribute is ineffective"),
+    ATTRIBUTE_UNIT_WITHOUT_VALUE("time unit applies to a default value"),
+    ATTRIBUTE_VALUE_AMBIGUOUS("configured attribute value is ambiguous"),
+    METHOD_DEFERS_WORK("method defers work beyond its annotations"),
+    METHOD_CALLER_SENSITIVE("woven method sees its own class as its caller"),
+    ATOMIC_THREADS_EXCLUDED("work on other threads is outside the transaction"),
+    ATOMIC_DATABASE_EXCLUDED("database changes are outside the transaction"),
+    ATOMIC_FILES_EXCLUDED("file changes are outside the transaction"),
+    REPLAY_REPEATS_SIDE_EFFECT("replay repeats a side effect"),
+    REPLAY_USES_UNSAVED_FIELD("journaled method uses a field that is not saved"),
+    REPLAY_INPUT_UNRECORDED("journaled method reads an input that is not recorded"),
+    REPLAY_ORDER_UNSTABLE("journaled method iterates in a nondeterministic order"),
+    REPLAY_USES_OTHER_OBJECT("journaled method uses another durable object"),
+    JOURNALED_METHOD_WAITS("wait() in a journaled method can deadlock"),
+    WRITE_NOT_JOURNALED("method changes durable state without @Journaled"),
+    WRITE_INHERITED("inherited method changes state undetected"),
+    WRITE_BY_REFLECTION("durable class writes fields by reflection"),
+    STATE_MAY_HOLD_LAMBDA("state may hold a lambda, which cannot be saved"),
+    STATE_BINDING_LOST("recovery replaces an object that the constructor has bound"),
+    STATE_ARGUMENT_OVERWRITTEN("recovery overwrites a constructor argument"),
+    STATE_CONSTANT_COPIED("constant is recovered as a copy"),
+    STATE_CONSTANT_MUTABLE("changes to a constant are not saved"),
+    STATE_TRANSIENT_UNSET("transient fields are unset after recovery");
+
+    @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
+    private final Definition definition;
+
+    WeaveCode(String message) {
+        definition = new Definition("weave", Severity.WARN, message, "member annotation reason", "");
+    }
+
+    @Override
+    public Definition definition() {
+        return definition;
+    }
+}
