@@ -20,6 +20,8 @@ import java.lang.annotation.Target;
  * that it calls, come from the log's entry, so that it does the same when it is run again. What it reads besides (files, other
  * objects' state, the network) has to be the same, too; that it was not is found by a hash of what each call did, and told.
  *
+ * <p>Those UUIDs are cryptographically strong. They can be computed only from a secret in the call's entry.
+ *
  * <p>A journaled method that is called by a journaled method of the same object is part of that call. One of another durable
  * object may not be called from it.
  */

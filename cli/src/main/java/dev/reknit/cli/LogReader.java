@@ -89,10 +89,12 @@ final class LogReader implements RecordReader {
     }
 
     private LogEvent call(long position, int type, long number, ByteBuffer data) {
-        int index = data.getInt();
+        int flagged = data.getInt();
+        int index = flagged & ~RecordType.SECRET_FLAG;
+        int secret = index == flagged ? 0 : RecordType.SECRET_BYTES;
         Instant time = Instant.ofEpochMilli(data.getLong());
         int hashes = type == RecordType.RETURNED ? 2 * Long.BYTES + Integer.BYTES : Long.BYTES;
-        data.position(data.position() + 2 * Long.BYTES + hashes); // Behind nanoseconds and the seed.
+        data.position(data.position() + 2 * Long.BYTES + hashes + secret); // Behind nanoseconds and the seed.
         Map<Integer, Long> ofState = type == RecordType.RETURNED ? Identities.read(data) : Map.of();
         Declared by = declared.get(number);
         DeclaredMethod method = by == null || index >= by.methods.size() ? null : by.methods.get(index);

@@ -61,7 +61,13 @@ final class Calls {
             if (!isFormed(state)) {
                 throw Unanswered.notNow("the first start needs all members");
             }
-            return node.append(Wire.readRest(from));
+            // The leader adds the secrets, since a caller that lags may not know of the upgrade.
+            node.checkLeads();
+            byte[] entry = Wire.readRest(from);
+            return node.append(
+                    state.protocol() < Protocol.UUID_SECRETS
+                            ? entry
+                            : Command.read(entry).withSecrets().encoded());
         });
         reception.on(Question.UNMADE, from -> {
             long index = from.readLong();

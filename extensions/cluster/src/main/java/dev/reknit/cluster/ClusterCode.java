@@ -24,6 +24,7 @@ public enum ClusterCode implements Condition {
             "object groups",
             "construct the object on all members, with the same application version"),
     CLUSTER_OBJECT_NOT_SAVED(ERROR, "object cannot be saved, all its calls are retained", "object failure", ""),
+    CLUSTER_UPGRADE_PENDING(WARN, "UUIDs are predictable until all members are upgraded", "waitingFor", ""),
     CLUSTER_MAINTENANCE_FAILED(WARN, "cluster maintenance failed, retrying", "reason", ""),
     CLUSTER_REBUILD_BLOCKED(ERROR, "member cannot be rebuilt without a majority of the others", "reason", ""),
     CLUSTER_SERVER_RESTARTING(WARN, "Raft server stopped, restarting", "reason", ""),

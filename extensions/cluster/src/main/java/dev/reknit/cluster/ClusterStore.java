@@ -38,6 +38,7 @@ final class ClusterStore implements ReplicatedStore {
     private final Reads reads;
     private final Calls calls;
     private final Reports reports;
+    private final Protocol protocol;
     private final Membership membership;
     private final Admission admission;
     private final Comparison comparison;
@@ -60,7 +61,8 @@ final class ClusterStore implements ReplicatedStore {
         reads = new Reads(settings, node, connections, monitor);
         reports = new Reports(settings, node, state, connections, monitor, !former.isEmpty());
         calls = new Calls(settings, node, connections, pending, reads, reports, monitor);
-        membership = new Membership(settings, node, state, connections, reports, former);
+        protocol = new Protocol(node, state, monitor);
+        membership = new Membership(settings, node, state, connections, reports, former, protocol);
         admission = new Admission(settings, node, reports, membership, monitor);
         comparison = new Comparison(settings, node, state, connections, reads, monitor);
         backups = BackupSchedule.ofCopies(settings.name(), environment, settings.loader(), this::copy);
@@ -127,6 +129,7 @@ final class ClusterStore implements ReplicatedStore {
         if (!connections.isClosed()) {
             monitor.saw(all, quorum);
             admission.goOn(all);
+            protocol.negotiate(all);
         }
         return quorum;
     }

@@ -1,5 +1,6 @@
 package dev.reknit.cluster;
 
+import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.DataInputStream;
@@ -42,6 +43,11 @@ sealed interface Command {
             to.write(call);
         }
 
+        @Override
+        public Call withSecrets() {
+            return new Call(tokens, process, number, millis, object, OrderedCalls.withSecret(call));
+        }
+
         private static Call read(DataInputStream from, int locks) throws IOException {
             long[] tokens = new long[locks];
             for (int i = 0; i < locks; i++) {
@@ -66,6 +72,11 @@ sealed interface Command {
             for (Call each : calls) {
                 Wire.write(each.encoded(), to);
             }
+        }
+
+        @Override
+        public Batch withSecrets() {
+            return new Batch(calls.stream().map(Call::withSecrets).toList());
         }
 
         private static Batch read(DataInputStream from) throws IOException {
@@ -173,7 +184,21 @@ sealed interface Command {
         }
     }
 
+    /** Raises the {@link Protocol} version. A member that does not support it stops at this entry. */
+    record Upgrade(int protocol) implements Command {
+        @Override
+        public void write(DataOutput to) throws IOException {
+            to.writeByte(11);
+            to.writeInt(protocol);
+        }
+    }
+
     void write(DataOutput to) throws IOException;
+
+    /** Gives each call in this command a new secret for its UUIDs. */
+    default Command withSecrets() {
+        return this;
+    }
 
     default byte[] encoded() {
         return Wire.bytes(this::write);
@@ -211,6 +236,7 @@ sealed interface Command {
                             from.readLong());
                 case 9 -> new Hold(from.readUTF(), from.readLong(), from.readBoolean());
                 case 10 -> Batch.read(from);
+                case 11 -> new Upgrade(Protocol.checkKnown(from.readInt()));
                 default ->
                     throw new IllegalStateException("The log has an entry of kind " + kind
                             + ", which this version of Reknit does not know. Update this member");

@@ -28,6 +28,7 @@ final class Membership {
     private final Connections connections;
     private final Reports reports;
     private final FormerStore former;
+    private final Protocol protocol;
 
     Membership(
             ClusterSettings settings,
@@ -35,13 +36,15 @@ final class Membership {
             ReplicatedState state,
             Connections connections,
             Reports reports,
-            FormerStore former) {
+            FormerStore former,
+            Protocol protocol) {
         this.settings = settings;
         this.node = node;
         this.state = state;
         this.connections = connections;
         this.reports = reports;
         this.former = former;
+        this.protocol = protocol;
     }
 
     void answer(Reception reception) {
@@ -141,6 +144,10 @@ final class Membership {
         if (!expected && !byOperator) {
             throw Unanswered.refused("it is not one of the members " + before
                     + ". Admit it, through one of them: reknit cluster PID add " + peer);
+        }
+        protocol.checkSupportedBy(reports.of(peer));
+        if (!state.hasCalls() && state.protocol() < Protocol.NEWEST) {
+            protocol.negotiate(reports.all()); // A new cluster upgrades before its first call.
         }
         if (before.size() == 1 && !state.hasCalls()) {
             former.bringIn(command -> Connections.await(node.append(command.encoded())));

@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * of a batch can be given up.
  */
 final class ReplicatedState {
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
+
+    /** Written until the protocol is upgraded, so that older members can be sent a snapshot. */
+    private static final int WITHOUT_PROTOCOL = 3;
 
     /** Is written until there is a batch, so that members which know none can be sent a snapshot. */
     private static final int WITHOUT_BATCHES = 2;
@@ -67,6 +70,8 @@ final class ReplicatedState {
 
     /** How many calls have followed another one within an entry. */
     private volatile long batched;
+
+    private volatile int protocol = Protocol.INITIAL;
 
     private @Nullable Sample sample;
     private volatile boolean uncompared;
@@ -124,6 +129,8 @@ final class ReplicatedState {
             advance(take.millis());
         } else if (command instanceof Command.Hold hold) {
             leases.hold(hold, index);
+        } else if (command instanceof Command.Upgrade upgrade) {
+            protocol = Math.max(protocol, upgrade.protocol());
         } else {
             sample(place(index));
         }
@@ -244,6 +251,11 @@ final class ReplicatedState {
     /** By how much places are ahead of indexes; 0 until there is a batch. */
     long batched() {
         return batched;
+    }
+
+    /** The {@link Protocol} version that all members have agreed on. */
+    int protocol() {
+        return protocol;
     }
 
     Set<String> admitted() {
@@ -369,10 +381,12 @@ final class ReplicatedState {
     // ---- snapshots
 
     synchronized void write(DataOutput to) throws IOException {
-        if (batched == 0) {
-            to.writeInt(WITHOUT_BATCHES);
-        } else {
-            to.writeInt(VERSION);
+        int version = protocol > Protocol.INITIAL ? VERSION : batched > 0 ? WITHOUT_PROTOCOL : WITHOUT_BATCHES;
+        to.writeInt(version);
+        if (version > WITHOUT_PROTOCOL) {
+            to.writeInt(protocol);
+        }
+        if (version > WITHOUT_BATCHES) {
             to.writeLong(batched);
         }
         to.writeLong(millis);
@@ -410,6 +424,7 @@ final class ReplicatedState {
             throw new UnsupportedOperationException("Its snapshot is of version " + version
                     + ", and this version of Reknit reads up to " + VERSION + ". Update it");
         }
+        protocol = version > WITHOUT_PROTOCOL ? Protocol.checkKnown(from.readInt()) : Protocol.INITIAL;
         long ahead = version > WITHOUT_BATCHES ? from.readLong() : 0;
         millis = from.readLong();
         sessions.read(from);

@@ -17,6 +17,7 @@ import java.util.List;
  * @param problem empty if there is none
  * @param peers the members, as far as it knows; none if it is new
  * @param batched as {@link ReplicatedState#batched}; negative if it has not said, as versions do that know no batches
+ * @param protocol the newest {@link Protocol} version that it supports
  */
 record Report(
         Peer peer,
@@ -28,11 +29,12 @@ record Report(
         String configured,
         String problem,
         List<Peer> peers,
-        long batched) {
+        long batched,
+        int protocol) {
     private static final int MOST_TEXT = 2_000;
 
     static Report unreachable(Peer peer, String why) {
-        return new Report(peer, Role.UNREACHABLE, -1, -1, -1, false, "", why, List.of(), -1);
+        return new Report(peer, Role.UNREACHABLE, -1, -1, -1, false, "", why, List.of(), -1, Protocol.INITIAL);
     }
 
     static Report read(DataInputStream from) throws IOException {
@@ -50,7 +52,8 @@ record Report(
                 from.readUTF(),
                 from.readUTF(),
                 peers,
-                from.available() > 0 ? from.readLong() : -1);
+                from.available() > 0 ? from.readLong() : -1,
+                from.available() > 0 ? from.readInt() : Protocol.INITIAL);
     }
 
     void write(DataOutput to) throws IOException {
@@ -67,6 +70,7 @@ record Report(
         to.writeUTF(configured);
         to.writeUTF(problem.substring(0, Math.min(problem.length(), MOST_TEXT)));
         to.writeLong(batched);
+        to.writeInt(protocol);
     }
 
     /** As {@link ReplicatedState#place}. */

@@ -51,7 +51,8 @@ final class Reports {
                 members == null
                         ? List.of()
                         : members.getAllPeers().stream().map(Peer::of).toList(),
-                state.batched());
+                state.batched(),
+                Protocol.NEWEST);
     }
 
     private Role role() {

@@ -119,9 +119,14 @@ class BatchesTest {
 
     @Test
     void memberOfAnOlderVersion_isToldByItsShorterReport() {
-        Report today = new Report(LEADER, Role.LEADER, 1, 10, 0, false, "", "", List.of(NEXT), 5);
+        Report today = new Report(LEADER, Role.LEADER, 1, 10, 0, false, "", "", List.of(NEXT), 5, Protocol.NEWEST);
         byte[] bytes = Wire.bytes(today::write);
-        Report older = Wire.read(Arrays.copyOf(bytes, bytes.length - Long.BYTES), Report::read);
+        Report older = Wire.read(Arrays.copyOf(bytes, bytes.length - Integer.BYTES - Long.BYTES), Report::read);
+        Report withBatches = Wire.read(Arrays.copyOf(bytes, bytes.length - Integer.BYTES), Report::read);
+        assertThat(withBatches.knowsBatches()).isTrue();
+        assertThat(List.of(older, withBatches, Report.unreachable(NEXT, "")))
+                .extracting(Report::protocol)
+                .containsOnly(Protocol.INITIAL);
         assertThat(Wire.read(bytes, Report::read)).isEqualTo(today).matches(Report::knowsBatches);
         assertThat(List.of(older, Report.unreachable(NEXT, ""))).noneMatch(Report::knowsBatches);
         assertThat(List.of(today, older)).extracting(Report::place).containsExactly(15L, 10L);

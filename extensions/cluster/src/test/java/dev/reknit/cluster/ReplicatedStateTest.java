@@ -181,6 +181,21 @@ class ReplicatedStateTest {
     }
 
     @Test
+    void upgrade_survivesInASnapshotThatOlderMembersReject() throws IOException {
+        assertThat(copy(state).protocol()).isEqualTo(Protocol.INITIAL);
+        state.apply(1, Command.read(new Command.Upgrade(Protocol.UUID_SECRETS).encoded()), false);
+        assertThat(Wire.bytes(state::write)).startsWith(0, 0, 0, 4);
+        assertThat(copy(state).protocol()).isEqualTo(Protocol.UUID_SECRETS);
+    }
+
+    @Test
+    void upgradeToAnUnknownProtocol_isRejected() {
+        assertThatThrownBy(() -> Command.read(new Command.Upgrade(99).encoded()))
+                .isInstanceOf(UnsupportedOperationException.class)
+                .hasMessageContaining("99");
+    }
+
+    @Test
     void time_neverGoesBack() {
         Text text = found(state, "ab");
         call(state, 1, 'c', 7);

@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the arguments of the calls on one object, one call after the other, behind room for their {@link Entry}: to copy one array into the log takes a
@@ -60,12 +61,16 @@ final class Arguments {
     }
 
     /** Writes that entry, and what the call was given. */
-    void writeTo(ByteBuffer to, Identities identities) {
+    void writeTo(ByteBuffer to, @Nullable UuidSecret secret, Identities identities) {
         byte[] bytes = encoding.bytes();
-        if (identities.isEmpty()) {
+        if (secret == null && identities.isEmpty()) {
             to.put(bytes, 0, ROOM + length);
         } else {
-            identities.write(to.put(bytes, 0, Entry.BYTES));
+            to.put(bytes, 0, Entry.BYTES);
+            if (secret != null) {
+                secret.write(to);
+            }
+            identities.write(to);
             to.put(bytes, ROOM, length);
         }
     }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param after the same with this one; {@code before} where that was not known yet
  * @param collections a hash of how this one changed collections; 0 for unknown
  * @param returned whether the call had returned when the entry was written
+ * @param secret from which the call's UUIDs are derived; null if the entry has none
  */
 record Entry(
         long object,
@@ -28,18 +29,19 @@ record Entry(
         long before,
         long after,
         int collections,
-        boolean returned) {
-    /** How long one is in a record of {@link RecordType#RETURNED}. */
+        boolean returned,
+        @Nullable UuidSecret secret) {
+    /** How long one is in a record of {@link RecordType#RETURNED}, without its secret. */
     static final int BYTES = 2 * Integer.BYTES + 6 * Long.BYTES;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** Writes one at the beginning of an array, as {@link #read} takes it. */
+    /** Writes one at the beginning of an array, as {@link #read} takes it. The caller appends the secret. */
     static void write(
             byte[] to, long object, int method, RecordedInputs moment, long before, long after, int collections) {
         LONGS.set(to, 0, object);
-        INTS.set(to, 8, method);
+        INTS.set(to, 8, moment.secretIfUsed() == null ? method : method | RecordType.SECRET_FLAG);
         LONGS.set(to, 12, moment.millis());
         LONGS.set(to, 20, moment.nanos());
         LONGS.set(to, 28, moment.seed());
@@ -58,10 +60,21 @@ record Entry(
         long before = from.getLong();
         long after = returned ? from.getLong() : before;
         int collections = returned ? from.getInt() : 0;
-        return new Entry(object, method, millis, nanos, seed, before, after, collections, returned);
+        UuidSecret secret = (method & RecordType.SECRET_FLAG) == 0 ? null : UuidSecret.read(from);
+        return new Entry(
+                object,
+                method & ~RecordType.SECRET_FLAG,
+                millis,
+                nanos,
+                seed,
+                before,
+                after,
+                collections,
+                returned,
+                secret);
     }
 
     RecordedInputs moment(@Nullable Region region) {
-        return new RecordedInputs(millis, nanos, seed, region);
+        return new RecordedInputs(millis, nanos, seed, secret, region);
     }
 }

@@ -62,7 +62,7 @@ public final class Journal {
     private JournalGate.@Nullable JournaledCall outermost;
 
     /** Made once, since each call needs them. */
-    private final RecordWriter writeCall = to -> arguments.writeTo(to, identities);
+    private final RecordWriter writeCall = to -> arguments.writeTo(to, null, identities);
 
     private final LongConsumer noteCall = this::noteCall;
 
@@ -381,7 +381,7 @@ public final class Journal {
     void prepare(JournaledMethod method, JournalOwner owner, UndoLog log) {
         identities.begin(owner, log);
         arguments.end(identities);
-        int length = Entry.BYTES + identities.length() + arguments.length();
+        int length = Entry.BYTES + RecordType.SECRET_BYTES + identities.length() + arguments.length();
         if (length > maxRecordBytes) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + this + " take " + length
@@ -414,7 +414,9 @@ public final class Journal {
                 declare();
             }
             Entry.write(arguments.entry(), number, method.number(), moment, hash, done.after(), done.collections());
-            return append(RecordType.RETURNED, writeCall, noteCall);
+            UuidSecret secret = moment.secretIfUsed();
+            RecordWriter record = secret == null ? writeCall : to -> arguments.writeTo(to, secret, identities);
+            return append(RecordType.RETURNED, record, noteCall);
         } catch (StoreException unwritten) {
             throw notMade(method, unwritten);
         }

@@ -19,6 +19,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,9 @@ public final class OrderedCalls {
 
     /** In the place of the length of the classes: {@link FieldNotes} come first. */
     private static final int NOTES = -1;
+
+    /** Precedes the secret of a call. No call without one begins so, since it is not valid modified UTF-8. */
+    private static final int SECRET = -1;
 
     /** Whether there ever were any in this process. */
     private static volatile boolean used;
@@ -188,6 +192,13 @@ public final class OrderedCalls {
 
     // ---- for the order
 
+    /** Adds a new secret to an encoded call, which makes its UUIDs cryptographically strong. */
+    public static byte[] withSecret(byte[] call) {
+        ByteBuffer to = ByteBuffer.allocate(Integer.BYTES + RecordType.SECRET_BYTES + call.length);
+        UuidSecret.generate().write(to.putInt(SECRET));
+        return to.put(call).array();
+    }
+
     /**
      * Makes a call. Called with the object's lock, by one thread at a time.
      *
@@ -196,7 +207,10 @@ public final class OrderedCalls {
      * @throws ReplayException if this version of the class cannot make it; nothing has changed
      */
     public Outcome run(Object self, byte[] call, long millis, Consumer<@Nullable Object[]> given) {
-        try (DataInputStream from = new DataInputStream(new ByteArrayInputStream(call))) {
+        ByteBuffer bytes = ByteBuffer.wrap(call);
+        UuidSecret secret = bytes.getInt(0) == SECRET ? UuidSecret.read(bytes.position(Integer.BYTES)) : null;
+        try (DataInputStream from =
+                new DataInputStream(new ByteArrayInputStream(call, bytes.position(), bytes.remaining()))) {
             EntryInvoker invoker = lastInvoker.read(
                     call,
                     from,
@@ -211,7 +225,8 @@ public final class OrderedCalls {
             JournaledMethod method = Replay.method(0, invoker);
             @Nullable Object[] arguments = arguments(call, from, invoker);
             given.accept(arguments);
-            RecordedInputs inputs = new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, region);
+            RecordedInputs inputs =
+                    new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, secret, region);
             return run(self, method, arguments, inputs);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -268,7 +283,8 @@ public final class OrderedCalls {
     private Outcome run(Object self, JournaledMethod method, @Nullable Object[] arguments, RecordedInputs inputs) {
         CurrentCall current = CurrentCall.ofThread();
         current.enter(journal, inputs);
-        journal.replayNext(new Entry(0, 0, inputs.millis(), inputs.nanos(), inputs.seed(), 0, 0, 0, true), List.of());
+        journal.replayNext(
+                new Entry(0, 0, inputs.millis(), inputs.nanos(), inputs.seed(), 0, 0, 0, true, null), List.of());
         Outcome outcome;
         try {
             outcome = new Outcome(method.handle().invokeExact(self, arguments), null);

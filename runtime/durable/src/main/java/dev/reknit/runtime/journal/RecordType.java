@@ -33,6 +33,15 @@ public final class RecordType {
 
     // 10 is for the tokens of locks, which the store keeps to itself.
 
+    /**
+     * Set in the method number of a {@link #RETURNED} call that has a secret for its UUIDs. Older releases skip unknown
+     * record types, but reject an unknown method, even in a store that has no format version.
+     */
+    public static final int SECRET_FLAG = 1 << 30;
+
+    /** The length of that secret, which follows the hashes of the call. */
+    public static final int SECRET_BYTES = 32;
+
     private RecordType() {}
 
     /** Whether a record is of a call. */

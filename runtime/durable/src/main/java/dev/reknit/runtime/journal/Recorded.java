@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * What woven code calls in place of the platform's sources of time and chance, and of where the process is: within a journaled call they give what
  * the journal has, elsewhere what the platform gives. Each has the parameters of what it replaces, after the object if there is one.
  *
- * <p>Numbers and UUIDs of a journaled call come from a seed of 64 bits that stands in the log: they are not for secrets. Neither {@link
- * java.security.SecureRandom} nor {@link java.util.concurrent.ThreadLocalRandom} is replaced.
+ * <p>UUIDs of a journaled call are cryptographically strong: they are derived from a secret of 256 bits in its entry.
+ * Other random numbers come from an independent seed of 64 bits, and are as predictable as the platform's. Neither
+ * {@link java.security.SecureRandom} nor {@link java.util.concurrent.ThreadLocalRandom} is replaced.
  */
 public final class Recorded {
     private static final Class<?> SYSTEM_CLOCK = Clock.systemUTC().getClass();

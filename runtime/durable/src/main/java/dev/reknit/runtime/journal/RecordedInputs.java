@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a journaled call knows of time and chance: what its entry has, so that it knows the same when it is run again. Time stands still during
- * the call, but {@link #nanoTime} rises by a microsecond each time, so that loops which wait for it end. Each kind of chance has a
- * sequence of its own, which all begin with the entry's seed. For one thread.
+ * the call, but {@link #nanoTime} rises by a microsecond each time, so that loops which wait for it end. Random numbers come from the
+ * entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only when the call asks for one. For one thread.
  */
 final class RecordedInputs {
     private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);
@@ -36,13 +36,27 @@ final class RecordedInputs {
 
     private long readings;
     private @Nullable RandomGenerator numbers;
-    private @Nullable RandomGenerator uuids;
     private long seeds;
+
+    /** The inputs of the enclosing call, from whose secret this one's is derived; null if there is none. */
+    private @Nullable RecordedInputs outer;
+
+    private long indexInOuter;
+
+    /** Whether these are the inputs of a new, outermost call. Only those may generate a secret. */
+    private boolean original;
+
+    private @Nullable UuidSecret secret;
+    private long uuids;
+
+    /** Replays the UUIDs of an entry without a secret, as releases before format 4 generated them. */
+    private @Nullable RandomGenerator legacyUuids;
 
     /** Now, in this place. */
     RecordedInputs(long seed) {
         this.millis = System.currentTimeMillis();
         this.seed = seed;
+        this.original = true;
     }
 
     /** Becomes those of the next call: now, in this place. */
@@ -53,7 +67,8 @@ final class RecordedInputs {
         region = null;
         readings = 0;
         numbers = null;
-        uuids = null;
+        secret = null;
+        uuids = 0;
         seeds = 0;
         return this;
     }
@@ -63,26 +78,32 @@ final class RecordedInputs {
      *
      * @param millis since 1970-01-01T00:00Z
      * @param nanos as {@link System#nanoTime} had it
+     * @param secret null if the entry has none
      * @param region where it is; null for where this process is when somebody asks first
      */
-    RecordedInputs(long millis, long nanos, long seed, @Nullable Region region) {
+    RecordedInputs(long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable Region region) {
         this.millis = millis;
         this.nanos = nanos;
         this.hasNanos = true;
         this.seed = seed;
+        this.secret = secret;
         this.region = region;
     }
 
     /** The same time and chance from their beginning, for another replica. */
     RecordedInputs again() {
-        RecordedInputs same = new RecordedInputs(millis, nanos(), seed, null);
+        RecordedInputs same = new RecordedInputs(millis, nanos(), seed, null, null);
         same.first = this;
         return same;
     }
 
     /** Those of a call within this one: the same time, and other chances each time. */
     RecordedInputs next() {
-        return new RecordedInputs(millis, nanos(), nextSeed(), null);
+        long index = seeds;
+        RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), null, null);
+        nested.outer = this;
+        nested.indexInOuter = index;
+        return nested;
     }
 
     long millis() {
@@ -138,13 +159,34 @@ final class RecordedInputs {
 
     /** A UUID of version 4. */
     UUID nextUuid() {
-        RandomGenerator known = uuids;
-        if (known == null) {
-            known = new SplittableRandom(Digest.mix(seed, 3));
-            uuids = known;
+        UuidSecret known = secret();
+        if (known != null) {
+            return known.uuid(uuids++);
         }
-        long high = known.nextLong() & ~0xF000L | 0x4000L;
-        long low = known.nextLong() & ~(3L << 62) | 2L << 62;
-        return new UUID(high, low);
+        if (legacyUuids == null) {
+            legacyUuids = new SplittableRandom(Digest.mix(seed, 3));
+        }
+        return UuidSecret.version4(legacyUuids.nextLong(), legacyUuids.nextLong());
+    }
+
+    /** Returns the secret that the entry has to record; null if no UUID depends on it. */
+    @Nullable
+    UuidSecret secretIfUsed() {
+        return secret;
+    }
+
+    private @Nullable UuidSecret secret() {
+        if (secret != null) {
+            return secret;
+        }
+        if (original) {
+            secret = UuidSecret.generate();
+        } else if (first != null) {
+            secret = first.secret();
+        } else if (outer != null) {
+            UuidSecret ofOuter = outer.secret();
+            secret = ofOuter == null ? null : ofOuter.nested(indexInOuter);
+        }
+        return secret;
     }
 }

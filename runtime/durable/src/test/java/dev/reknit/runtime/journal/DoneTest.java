@@ -23,7 +23,7 @@ class DoneTest {
     }
 
     private static boolean areSame(Done first, Done again) {
-        return again.isAs(new Entry(1, 0, 0, 0, 0, 0, first.after(), first.collections(), true));
+        return again.isAs(new Entry(1, 0, 0, 0, 0, 0, first.after(), first.collections(), true, null));
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   0  8  "RKNITLOG", "RKNITSNP", "RKNITPAK" or "RKNITBAK"
- *   8  4  version of the format, 1 to 3
+ *   8  4  version of the format, 1 to 4
  *  12  4  length of this header in bytes, 128
  *  16  8  id, drawn at random: of the log, the same in all its segments; of the snapshot
  *  24  8  number: of the first record; of the snapshot
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 record FileHeader(int version, Kind kind, long id, long number, long extent, long created, long check, String key) {
     static final int BYTES = 128;
-    static final int VERSION = 3;
+    static final int VERSION = 4;
 
     private static final int CHECK = 48;
     private static final int KEY = 56;
