@@ -23,6 +23,14 @@ module dev.reknit.policies {
     exports dev.reknit.runtime.reliability;
     exports dev.reknit.runtime.time;
     exports dev.reknit.runtime.view;
+    exports dev.reknit.runtime.internal to
+            dev.reknit.backup,
+            dev.reknit.durable,
+            dev.reknit.jdbc,
+            dev.reknit.shipping,
+            dev.reknit.springboot,
+            dev.reknit.store,
+            dev.reknit.weaver;
 
     uses dev.reknit.runtime.DeferredResult;
     uses dev.reknit.runtime.Observer;

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 final class Ending extends Thread {
     private final Outcome outcome;
     private final @Nullable WeaveReport report;
-    private final @Nullable String file;
+    private final @Nullable Path file;
 
-    Ending(Outcome outcome, @Nullable WeaveReport report, @Nullable String file) {
+    Ending(Outcome outcome, @Nullable WeaveReport report, @Nullable Path file) {
         super(null, null, "reknit-ending", 0, false);
         this.outcome = outcome;
         this.report = report;
@@ -27,9 +27,9 @@ final class Ending extends Thread {
         outcome.end();
     }
 
-    private static void write(WeaveReport report, String file) {
+    private static void write(WeaveReport report, Path file) {
         try {
-            Files.writeString(Path.of(file), file.endsWith(".json") ? report.json() : report.text());
+            Files.writeString(file, file.toString().endsWith(".json") ? report.json() : report.text());
         } catch (IOException | RuntimeException failure) {
             System.err.println("reknit: cannot write the weave report to " + file + ": " + failure);
         }

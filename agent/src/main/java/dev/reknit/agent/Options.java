@@ -1,7 +1,9 @@
 package dev.reknit.agent;
 
 import dev.reknit.agent.log.LogMode;
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.weaver.ClassNamePattern;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -24,9 +26,9 @@ record Options(
         LogMode log,
         List<ClassNamePattern> include,
         List<ClassNamePattern> exclude,
-        List<String> rules,
+        List<Path> rules,
         boolean tracking,
-        @Nullable String report,
+        @Nullable Path report,
         List<String> mistakes) {
     private static final String ALLOWED = "log, include, exclude, rules, tracking, report";
     private static final String PROPERTY = "reknit.agent.";
@@ -93,11 +95,11 @@ record Options(
     private static final class Builder {
         private final List<ClassNamePattern> include = new ArrayList<>();
         private final List<ClassNamePattern> exclude = new ArrayList<>();
-        private final List<String> rules = new ArrayList<>();
+        private final List<Path> rules = new ArrayList<>();
         private final List<String> mistakes = new ArrayList<>();
         private @Nullable LogMode log;
         private @Nullable Boolean tracking;
-        private @Nullable String report;
+        private @Nullable Path report;
 
         void setAll(String key, String values) {
             for (String each : values.split(",")) {
@@ -138,7 +140,10 @@ record Options(
             if (value.isEmpty()) {
                 mistakes.add("agent option rules is empty; allowed: the name of a file");
             } else {
-                rules.add(value);
+                Path file = file("rules", value);
+                if (file != null) {
+                    rules.add(file);
+                }
             }
         }
 
@@ -154,7 +159,16 @@ record Options(
             if (value.isEmpty()) {
                 mistakes.add("agent option report is empty; allowed: the name of a file, .json for JSON");
             } else {
-                report = value;
+                report = file("report", value);
+            }
+        }
+
+        private @Nullable Path file(String key, String value) {
+            try {
+                return Locations.path(value);
+            } catch (IllegalArgumentException rejected) {
+                mistakes.add("agent option " + key + " = " + rejected.getMessage());
+                return null;
             }
         }
 

@@ -34,20 +34,20 @@ final class RuleFiles {
 
     /** Reads the files that are for all classes. */
     // Plain code: see ReknitAgent.
-    RuleFiles(List<String> told) {
-        for (String each : told) {
-            read(new File(each), each);
+    RuleFiles(List<Path> told) {
+        for (Path each : told) {
+            read(each);
         }
         File here = new File(RuleFile.NAME);
-        if (here.isFile() && !told.contains(RuleFile.NAME)) {
-            read(here, RuleFile.NAME);
+        if (here.isFile() && !told.contains(here.toPath())) {
+            read(here.toPath());
         }
         everywhereBook = everywhere.isEmpty() ? RuleBook.EMPTY : RuleBook.of(everywhere);
     }
 
-    private void read(File file, String name) {
+    private void read(Path path) {
+        String name = path.toString();
         try {
-            Path path = file.toPath();
             everywhere.add(checked(RuleFile.parse(name, Files.readAllBytes(path))));
         } catch (IOException | RuntimeException unreadable) {
             say(name.concat(" cannot be read as rules: ").concat(unreadable.toString()));

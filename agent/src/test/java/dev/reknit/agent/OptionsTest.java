@@ -3,6 +3,7 @@ package dev.reknit.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.agent.log.LogMode;
+import java.nio.file.Path;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +61,15 @@ class OptionsTest {
         assertThat(parse("tracking=false").tracking()).isFalse();
         assertThat(parse("tracking=no").mistakes())
                 .containsExactly("agent option tracking = \"no\"; allowed: true, false");
+    }
+
+    @Test
+    void files_areParsedLikeOtherPaths() {
+        Options options = parse("rules=~/a.rules,report=${OUT}/report.json");
+
+        assertThat(options.rules()).containsExactly(Path.of(System.getProperty("user.home"), "a.rules"));
+        assertThat(options.report()).isNull();
+        assertThat(options.mistakes()).singleElement().asString().contains("report", "${OUT}", "unresolved");
     }
 
     @Test

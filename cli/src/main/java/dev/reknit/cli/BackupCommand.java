@@ -45,6 +45,7 @@ final class BackupCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
             description = "What is backed up; of a store in a database, its url.")
     private String source = "";
 
@@ -53,7 +54,7 @@ final class BackupCommand implements Callable<Integer> {
             required = true,
             paramLabel = "TARGET",
             description = "The folder where backups are kept, of any number of folders. Best on another disk.")
-    private Path target = Path.of("");
+    private Path target;
 
     @Option(
             names = "--kind",
@@ -131,9 +132,7 @@ final class BackupCommand implements Callable<Integer> {
                             ? progress
                             : progress.andThen(new Throttle(() -> (long) maxRate << 20, SystemTime.INSTANCE)),
                     problems::add);
-            backup = place.isStore()
-                    ? backUpStore(backups, place, options)
-                    : backups.backUp(Path.of(place.text()), options);
+            backup = place.isStore() ? backUpStore(backups, place, options) : backups.backUp(place.path(), options);
         }
         List<Backup> deleted = retention == null ? List.of() : backups.keep(retention, backup.source());
         tell(backup, deleted.size(), System.nanoTime() - begun);
@@ -142,8 +141,7 @@ final class BackupCommand implements Callable<Integer> {
     private static Backup backUpStore(BackupRepository backups, StorePlace given, BackupOptions options)
             throws IOException {
         Path path = given.pathIfAny();
-        StorePlace place =
-                path == null ? given : new StorePlace(path.toRealPath().toString());
+        StorePlace place = path == null ? given : new StorePlace(path.toRealPath());
         try (Folder store = place.look()) {
             return backups.backUpStore(store, options);
         }

@@ -28,7 +28,8 @@ final class BackupsCommand implements Callable<Integer> {
     private RepositoryArguments arguments = new RepositoryArguments();
 
     @Parameters(index = "0", paramLabel = "TARGET", description = "The folder where backups are kept.")
-    private Path target = Path.of("");
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Path target;
 
     @Option(names = "--json", description = "One JSON object.")
     private boolean json;

@@ -38,6 +38,7 @@ final class CopyCommand implements Callable<Integer> {
     @Parameters(
             index = "1",
             paramLabel = "TARGET",
+            converter = LocationArguments.Store.class,
             description = "A folder that is empty, or not there yet, or the url of a database, with #NAME behind it.")
     private String target = "copy";
 
@@ -81,7 +82,7 @@ final class CopyCommand implements Callable<Integer> {
                 }
                 throw new CannotException("The store is damaged, and was not copied: "
                         + found.damage().get(0) + ". See: reknit verify "
-                        + Texts.argument(arguments.place().text()));
+                        + Texts.argument(arguments.place().toString()));
             } finally {
                 if (!isWhole) {
                     for (String each : to.list()) {
@@ -116,10 +117,17 @@ final class CopyCommand implements Callable<Integer> {
         List<Long> checkpoints =
                 found.snapshots().stream().map(each -> each.number()).toList();
         if (json) {
-            out.println(Json.of(
-                    Map.of("copy", target, "first", found.first(), "last", found.last(), "checkpoints", checkpoints)));
+            out.println(Json.of(Map.of(
+                    "copy",
+                    new StorePlace(target).toString(),
+                    "first",
+                    found.first(),
+                    "last",
+                    found.last(),
+                    "checkpoints",
+                    checkpoints)));
         } else {
-            out.println("copied to " + target + ": " + VerifyCommand.summary(found));
+            out.println("copied to " + new StorePlace(target) + ": " + VerifyCommand.summary(found));
         }
     }
 }

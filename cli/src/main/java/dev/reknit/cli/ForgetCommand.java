@@ -36,7 +36,8 @@ final class ForgetCommand implements Callable<Integer> {
     private RepositoryArguments arguments = new RepositoryArguments();
 
     @Parameters(index = "0", paramLabel = "TARGET", description = "The folder where backups are kept.")
-    private Path target = Path.of("");
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Path target;
 
     @Parameters(index = "1..*", paramLabel = "BACKUP", description = "The number or the name of a backup.")
     private List<String> wanted = new ArrayList<>();

@@ -32,9 +32,7 @@ final class GoodCopies {
 
     /** Members of a group mend each other. */
     static void refuseReplica(@Nullable Path folder) {
-        if (folder != null
-                && Files.isRegularFile(folder.resolve("member"))
-                && !new StorePlace(folder.toString()).isStore()) {
+        if (folder != null && Files.isRegularFile(folder.resolve("member")) && !new StorePlace(folder).isStore()) {
             throw new CannotException(
                     folder
                             + " belongs to a member of a replicated group. Start that: it checks its files, and takes what is damaged from the other members.");

@@ -3,7 +3,6 @@ package dev.reknit.cli;
 import dev.reknit.runtime.lock.FolderLeaseStore;
 import dev.reknit.runtime.store.FolderLocator.Held;
 import dev.reknit.runtime.view.Json;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -31,7 +30,11 @@ final class HoldersCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "PLACE", description = "The url of the database, or the folder of locks.")
+    @Parameters(
+            index = "0",
+            paramLabel = "PLACE",
+            converter = LocationArguments.Store.class,
+            description = "The url of the database, or the folder of locks.")
     private String place = "";
 
     @Option(names = "--json", description = "One JSON object.")
@@ -61,13 +64,12 @@ final class HoldersCommand implements Callable<Integer> {
     }
 
     private List<Held> held() {
-        File folder = new File(place);
-        boolean isOfLocks = folder.isDirectory() && !new File(folder, "lock").exists();
-        if (!isOfLocks) {
+        Path folder = new StorePlace(place).pathIfAny();
+        if (folder == null || !Files.isDirectory(folder) || Files.exists(folder.resolve("lock"))) {
             return new StorePlace(place).held();
         }
         try {
-            return FolderLeaseStore.holders(folder.toPath()).entrySet().stream()
+            return FolderLeaseStore.holders(folder).entrySet().stream()
                     .map(each -> new Held(
                             each.getKey(),
                             each.getValue().token(),

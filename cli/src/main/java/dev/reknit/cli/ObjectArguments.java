@@ -78,7 +78,7 @@ final class ObjectArguments extends StoreArguments {
     /** A command about an object, for the user to give. */
     String command(String command, StoredObject holding) {
         String ofKey = holding.key() == null ? "" : " " + Texts.argument(holding.key());
-        return "reknit " + command + " " + Texts.argument(place().text()) + " " + Texts.argument(holding.name())
+        return "reknit " + command + " " + Texts.argument(place().toString()) + " " + Texts.argument(holding.name())
                 + ofKey;
     }
 
@@ -88,7 +88,8 @@ final class ObjectArguments extends StoreArguments {
         }
         String more = holdings.size() <= MOST_NAMED
                 ? "."
-                : ", and " + (holdings.size() - MOST_NAMED) + " more: reknit list " + Texts.argument(place().text());
+                : ", and " + (holdings.size() - MOST_NAMED) + " more: reknit list "
+                        + Texts.argument(place().toString());
         return (holdings.size() == 1 ? "There is only " : "There are: ")
                 + holdings.stream()
                         .limit(MOST_NAMED)

@@ -50,12 +50,14 @@ final class QuorumCommand implements Callable<Integer> {
     @Parameters(
             index = "1",
             paramLabel = "MEMBERS",
+            converter = LocationArguments.Members.class,
             description = "Folders and urls of databases, with commas between.")
     private String members = "";
 
     @Parameters(
             index = "2..*",
             paramLabel = "STORE",
+            converter = LocationArguments.Address.class,
             description = "The one to admit or to remove; to replace, the old one and the new one.")
     private List<String> stores = new ArrayList<>();
 

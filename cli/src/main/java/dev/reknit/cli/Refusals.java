@@ -1,6 +1,8 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
@@ -54,6 +56,7 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
         }
         if (failure instanceof StoreException
                 || failure instanceof StateReadException
+                || failure instanceof LocationException
                 || failure instanceof CannotException) {
             return String.valueOf(failure.getMessage());
         }
@@ -74,6 +77,9 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
                 ? String.valueOf(refused.getMessage())
                 : "There is no command " + unmatched.getUnmatched().get(0) + ". There are: "
                         + String.join(", ", command.getSubcommands().keySet()) + ".";
+        for (String each : arguments) {
+            text = text.replace(each, Redaction.of(each));
+        }
         if (Arrays.asList(arguments).contains(JSON)) {
             err.println(asJson(text, CommandLine.ExitCode.USAGE));
             return CommandLine.ExitCode.USAGE;

@@ -1,6 +1,7 @@
 package dev.reknit.cli;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** {@code java -jar reknit.jar}. */
+/** The entry point of the {@code reknit} launcher and of {@code java -jar reknit.jar}. */
 @Command(
         name = "reknit",
         description =
@@ -89,6 +90,7 @@ public final class Reknit {
         CommandLine line = commands(arguments)
                 .setOut(out)
                 .setErr(err)
+                .registerConverter(Path.class, LocationArguments::path)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(refusals)
                 .setExecutionExceptionHandler(refusals);

@@ -4,6 +4,9 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupProgress;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,7 +43,8 @@ final class RestoreCommand implements Callable<Integer> {
     private RepositoryArguments arguments = new RepositoryArguments();
 
     @Parameters(index = "0", paramLabel = "TARGET", description = "The folder where backups are kept.")
-    private Path repository = Path.of("");
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Path repository;
 
     @Parameters(
             index = "1",
@@ -59,6 +63,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
             description =
                     "Where it is put: a folder that is empty, or not there; for a store also the url of a database.")
     private @Nullable String to;
@@ -122,7 +127,7 @@ final class RestoreCommand implements Callable<Integer> {
                     "KEY, --alone and positions are for stores, and " + Texts.plain(newest.source())
                             + " is none. Give one PATH, and a time such as 2026-11-21T21:00");
         }
-        restore(backups, chosen(all), Path.of(folder));
+        restore(backups, chosen(all), Locations.path(folder));
         return missed(chosen(all)).isEmpty() ? 0 : Reknit.FOUND;
     }
 
@@ -244,7 +249,17 @@ final class RestoreCommand implements Callable<Integer> {
     private boolean isOfFolder(Backup backup) {
         return source == null
                 || Path.of(backup.source()).endsWith(source)
-                || backup.source()
-                        .equals(Path.of(source).toAbsolutePath().normalize().toString());
+                || backup.source().equals(absolute(source));
+    }
+
+    /** A value that cannot be parsed selects by its text alone: the folder may be gone, or on another system. */
+    private static String absolute(String source) {
+        try {
+            return Locations.parse(source) instanceof Location.Local folder
+                    ? folder.path().toAbsolutePath().normalize().toString()
+                    : source;
+        } catch (LocationException e) {
+            return source;
+        }
     }
 }

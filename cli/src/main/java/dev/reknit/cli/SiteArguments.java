@@ -21,12 +21,17 @@ final class SiteArguments {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    @Parameters(index = "0", paramLabel = "SITE", description = DESCRIPTION)
+    @Parameters(
+            index = "0",
+            paramLabel = "SITE",
+            converter = LocationArguments.Address.class,
+            description = DESCRIPTION)
     String site = "";
 
     @Option(
             names = "--to",
             paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
             description =
                     "The folder of the store at this place, or the url of its database: a standby's, or an empty one.")
     @Nullable
@@ -35,6 +40,7 @@ final class SiteArguments {
     @Option(
             names = "--backups",
             paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
             description = "Fetch the backups of the store, too, into this folder.")
     @Nullable
     String backups;

@@ -22,6 +22,7 @@ class StoreArguments extends KeyArguments {
     @Parameters(
             index = "0",
             paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
             description =
                     "The folder of the store, or the url of its database, with #NAME behind it if it is not called default.")
     private String place = "reknit-store";
@@ -66,7 +67,7 @@ class StoreArguments extends KeyArguments {
     final @Nullable String damage(StoreView view) {
         return isDamaged(view)
                 ? "The log is damaged behind position " + view.durable()
-                        + ", and not shown from there on. See: reknit verify " + Texts.argument(place)
+                        + ", and not shown from there on. See: reknit verify " + Texts.argument(place().toString())
                 : null;
     }
 

@@ -2,6 +2,8 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderLocator;
@@ -18,19 +20,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where a store is: in a folder, or where an extension on the class path finds it.
- *
- * @param text as the user gave it
- */
-record StorePlace(String text) {
+/** Where a store is: in a folder, or at a URL that an extension supports. {@code toString} has no password. */
+record StorePlace(Location location) {
     /** The names of segments and snapshots. */
     static final Pattern STORED = Pattern.compile("\\d{20}\\.(log|snapshot)");
+
+    StorePlace(String text) {
+        this(Locations.parse(text));
+    }
+
+    StorePlace(Path folder) {
+        this(new Location.Local(folder));
+    }
+
+    /** Returns the path or URL, including any password. */
+    String text() {
+        return location.text();
+    }
+
+    /** Returns this, or throws if no store can be at such a URL. */
+    StorePlace supported() {
+        locator();
+        return this;
+    }
 
     /** The store, which has to be there, to be looked at; another process may have it open. */
     Folder look() {
         FolderLocator locator = locator();
-        return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text);
+        return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text());
     }
 
     /** Whether there is a store, and no other files. */
@@ -50,9 +67,9 @@ record StorePlace(String text) {
     List<FolderLocator.Held> held() {
         FolderLocator locator = locator();
         if (locator == null) {
-            throw new CannotException(text + " is a folder. Who has a store in a folder stands in its file lock.");
+            throw new CannotException(this + " is a folder. Who has a store in a folder stands in its file lock.");
         }
-        return locator.held(text);
+        return locator.held(text());
     }
 
     /** The objects of a store that several processes share, each with a place of its own; empty if all are in this one. */
@@ -60,7 +77,7 @@ record StorePlace(String text) {
         FolderLocator locator = locator();
         Map<Identity, StorePlace> objects = new LinkedHashMap<>();
         if (locator != null) {
-            locator.objects(text)
+            locator.objects(text())
                     .forEach((object, place) ->
                             objects.put(new Identity(object.name(), object.key()), new StorePlace(place)));
         }
@@ -73,8 +90,8 @@ record StorePlace(String text) {
         if (locator == null) {
             return DiskFolder.open(existing());
         }
-        try (Folder there = locator.look(text)) {
-            return locator.open(text);
+        try (Folder there = locator.look(text())) {
+            return locator.open(text());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -83,7 +100,7 @@ record StorePlace(String text) {
     /** A place for a new store. */
     Folder create() {
         FolderLocator locator = locator();
-        return locator == null ? DiskFolder.open(path()) : locator.open(text);
+        return locator == null ? DiskFolder.open(path()) : locator.open(text());
     }
 
     /** The folder; null if it is on no disk. */
@@ -92,19 +109,27 @@ record StorePlace(String text) {
         return locator() == null ? path() : null;
     }
 
-    private Path path() {
-        return Path.of(text);
+    /** Returns the folder, or throws if this is a URL. */
+    Path path() {
+        return location instanceof Location.Local folder ? folder.path() : Locations.path(location.text());
     }
 
     private @Nullable FolderLocator locator() {
         for (FolderLocator each : Parts.of(FolderLocator.class, StorePlace.class.getClassLoader())) {
-            if (each.knows(text)) {
+            if (each.knows(text())) {
                 return each;
             }
         }
-        if (text.startsWith("jdbc:")) {
-            throw new CannotException("Stores in databases need reknit-jdbc and the driver on the class path: java -cp"
-                    + " reknit.jar:reknit-jdbc.jar:DRIVER.jar dev.reknit.cli.Reknit …");
+        if (location instanceof Location.Remote url) {
+            throw new CannotException(url + " cannot be opened: "
+                    + switch (url.scheme()) {
+                        case "jdbc" ->
+                            "reknit.jar alone supports no database. Run the reknit launcher of reknit-distribution.";
+                        case "s3", "sftp" ->
+                            "a folder or a jdbc: URL is required. To fetch a shipped store, run: reknit standby SITE --to FOLDER";
+                        default ->
+                            "a folder or a URL such as jdbc:postgresql://localhost/shop is required. Put ./ before a folder that has a colon in its name.";
+                    });
         }
         return null;
     }
@@ -164,6 +189,6 @@ record StorePlace(String text) {
 
     @Override
     public String toString() {
-        return text;
+        return location.toString();
     }
 }

@@ -90,7 +90,7 @@ record StoreRestoration(
         if (folder == null || !Files.exists(folder)) {
             return;
         }
-        boolean isStore = new StorePlace(folder.toString()).isStore();
+        boolean isStore = new StorePlace(folder).isStore();
         try (var files = Files.list(folder)) {
             if (files.anyMatch(each -> !each.endsWith("lock") && !each.endsWith("restore.tmp"))
                     && !(isStore && replace)) {

@@ -27,7 +27,11 @@ final class StrandedCommand implements Callable<Integer> {
     @Mixin
     private StoreArguments arguments = new StoreArguments();
 
-    @Parameters(index = "1", paramLabel = "SITE", description = SiteArguments.DESCRIPTION)
+    @Parameters(
+            index = "1",
+            paramLabel = "SITE",
+            converter = LocationArguments.Address.class,
+            description = SiteArguments.DESCRIPTION)
     private String site = "";
 
     @Option(names = "--json", description = "One JSON object on each line, with whole arguments.")

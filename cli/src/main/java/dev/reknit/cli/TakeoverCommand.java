@@ -56,12 +56,14 @@ final class TakeoverCommand implements Callable<Integer> {
     @Option(
             names = "--compare",
             paramLabel = "FOLDER",
+            converter = LocationArguments.Store.class,
             description = "The store of the first place, to count what is lost.")
     private @Nullable String first;
 
     @Option(
             names = "--quorum",
             paramLabel = "MEMBERS",
+            converter = LocationArguments.Members.class,
             description =
                     "The members of the store's quorum, if they need passwords or were exchanged; none, if it is lost.")
     private @Nullable String quorum;

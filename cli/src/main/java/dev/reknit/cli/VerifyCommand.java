@@ -113,8 +113,8 @@ final class VerifyCommand implements Callable<Integer> {
                 out.println(
                         mendable.isEmpty()
                                 ? "The backups can mend none of it."
-                                : "To take that from there: reknit repair " + Texts.argument(place.text()) + " --from "
-                                        + Texts.argument(from.toString()));
+                                : "To take that from there: reknit repair " + Texts.argument(place.toString())
+                                        + " --from " + Texts.argument(from.toString()));
             }
         }
         return found.isDamaged() ? Reknit.FOUND : 0;
@@ -154,7 +154,7 @@ final class VerifyCommand implements Callable<Integer> {
         findings.lost().forEach(each -> out.println("LOST     " + Texts.object(each) + " cannot be recovered"));
         if (findings.isDamaged()) {
             out.println("The store is damaged. Restore a backup, or give up what is lost: reknit repair "
-                    + Texts.argument(place.text()));
+                    + Texts.argument(place.toString()));
         } else if (found.flaws().isEmpty()) {
             out.println("Nothing is wrong.");
         } else {

@@ -109,23 +109,28 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
 
     @Override
     public final void execute() throws MojoExecutionException, MojoFailureException {
-        Path from = classesDirectory().toPath().toAbsolutePath().normalize();
         if (skip) {
             getLog().info("Reknit: skipped");
-        } else if (!Files.isDirectory(from)) {
+            return;
+        }
+        PathParameters parameters = new PathParameters(project.getBasedir());
+        Path from = parameters.path("classesDirectory", classesDirectory());
+        if (!Files.isDirectory(from)) {
             getLog().debug("Reknit: " + from + " does not exist, nothing to weave");
         } else {
             File output = outputDirectory();
-            Path to = output == null ? from : output.toPath().toAbsolutePath().normalize();
+            Path to = output == null ? from : parameters.path("outputDirectory", output);
+            reportDirectory =
+                    parameters.path("reportDirectory", reportDirectory).toFile();
             try {
-                weave(new Directories(from, to));
+                weave(new Directories(from, to), parameters.paths("rules", rules));
             } catch (IOException | DependencyResolutionRequiredException failure) {
                 throw new MojoExecutionException("Reknit could not weave " + from + ": " + failure, failure);
             }
         }
     }
 
-    private void weave(Directories directories)
+    private void weave(Directories directories, List<Path> ruleFiles)
             throws IOException, DependencyResolutionRequiredException, MojoFailureException {
         long start = System.nanoTime();
         Path stateFile = reportFile(".state");
@@ -137,10 +142,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
         try (ClassPath classPath = new ClassPath(classPath(directories))) {
             ClassIndex index = classPath.index();
             ClassFilter filter = new ClassFilter(includes, excludes);
-            RuleSources ruled = RuleSources.read(
-                    rules.stream().map(File::toPath).toList(),
-                    project.getBasedir().toPath(),
-                    classPath);
+            RuleSources ruled = RuleSources.read(ruleFiles, project.getBasedir().toPath(), classPath);
             now = new WeaveState(
                     plugin.getVersion(), configuration(directories, configured), ruled.fingerprint(), "", Map.of());
             Weaver plain = Weaver.standard()

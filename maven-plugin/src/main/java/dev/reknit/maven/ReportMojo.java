@@ -7,6 +7,7 @@ import dev.reknit.weaver.report.WeaveReport;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,15 +60,14 @@ public final class ReportMojo extends AbstractMojo {
         }
     }
 
-    private void report(List<Path> elements) throws IOException {
+    private void report(List<Path> elements) throws IOException, MojoExecutionException {
+        PathParameters parameters = new PathParameters(project.getBasedir());
         WeaveReport report = new WeaveReport();
         List<String> notWoven = new ArrayList<>();
         try (ClassPath classPath = new ClassPath(elements)) {
             ClassIndex index = classPath.index();
             RuleSources ruled = RuleSources.read(
-                    rules.stream().map(File::toPath).toList(),
-                    project.getBasedir().toPath(),
-                    classPath);
+                    parameters.paths("rules", rules), project.getBasedir().toPath(), classPath);
             for (Problem each : ruled.problems()) {
                 if (each.severity() == Problem.Severity.ERROR) {
                     getLog().error(each.line());
@@ -76,9 +76,11 @@ public final class ReportMojo extends AbstractMojo {
                 }
             }
             Weaver weaver = Weaver.standard().with(ruled.book().in(index));
-            for (File each : List.of(classesDirectory, testClassesDirectory)) {
-                if (each.isDirectory()) {
-                    DirectoryPass pass = pass(each.toPath(), weaver, index);
+            for (Path each : List.of(
+                    parameters.path("classesDirectory", classesDirectory),
+                    parameters.path("testClassesDirectory", testClassesDirectory))) {
+                if (Files.isDirectory(each)) {
+                    DirectoryPass pass = pass(each, weaver, index);
                     pass.run().wovenNow().classes().forEach(woven -> notWoven.add(woven.className()));
                     pass.report().classes().forEach(report::add);
                 }

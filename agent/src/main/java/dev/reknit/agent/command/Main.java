@@ -1,5 +1,8 @@
 package dev.reknit.agent.command;
 
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
+import java.nio.file.Path;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -33,12 +36,20 @@ public final class Main {
 
     /** Runs a command and ends the JVM with its exit code. */
     public static void main(String[] arguments) {
-        CommandLine command = new CommandLine(new Main());
+        CommandLine command = new CommandLine(new Main()).registerConverter(Path.class, Main::path);
         if (arguments.length == 0) {
             command.usage(System.err);
             System.exit(WRONG_USE);
         }
         System.exit(command.execute(arguments));
+    }
+
+    private static Path path(String value) {
+        try {
+            return Locations.path(value);
+        } catch (LocationException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
+        }
     }
 
     /** Reads the version from the jar. */

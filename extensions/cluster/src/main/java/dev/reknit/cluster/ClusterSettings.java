@@ -101,7 +101,7 @@ record ClusterSettings(
     /** Within that of a store without others. Members that were begun in the folder of the default store stay there. */
     private static Path folder(StoreSettings settings, String self) {
         String own = ReplicatedStore.FOLDER + self;
-        Path common = Path.of(settings.text("folder", "reknit-store"), own);
+        Path common = settings.path("folder", "reknit-store").resolve(own);
         return Files.exists(common.resolve(ReplicatedStore.id(settings.name()).toString()))
                 ? common
                 : FolderStoreProvider.folder(settings).resolve(own);

@@ -52,7 +52,7 @@ final class Tls {
     }
 
     private static File file(StoreSettings settings, String word) {
-        File file = new File(settings.text(word, ""));
+        File file = settings.path(word, "").toFile();
         if (!file.isFile() || !file.canRead()) {
             throw settings.refused(
                     word,
@@ -65,13 +65,13 @@ final class Tls {
     private static String secret(StoreSettings settings) {
         String place = settings.text(SECRET, "");
         String name = place.substring(place.indexOf(':') + 1);
+        Path file = settings.fileReference(SECRET);
         String secret;
         if (place.startsWith("variable:")) {
             secret = System.getenv().getOrDefault(name, "").strip();
-        } else if (place.startsWith("file:")) {
+        } else if (file != null) {
             try {
-                secret = Files.readString(Path.of(name), StandardCharsets.ISO_8859_1)
-                        .strip();
+                secret = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
             } catch (IOException unreadable) {
                 throw settings.refused(SECRET, "the file cannot be read: " + unreadable);
             }

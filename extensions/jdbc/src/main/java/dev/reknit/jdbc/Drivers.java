@@ -42,6 +42,6 @@ final class Drivers {
         String cure = url.startsWith("jdbc:postgresql:")
                 ? "; add org.postgresql:postgresql to the dependencies"
                 : "; add the driver of the database to the dependencies";
-        return url.startsWith("jdbc:") ? wanted + ", " + found + cure : "allowed: a url that begins with jdbc:";
+        return wanted + ", " + found + cure;
     }
 }

@@ -34,14 +34,12 @@ public final class JdbcLeaseStoreProvider implements LeaseStoreProvider {
 
     @Override
     public LeaseStore open(Map<String, String> settings, @Nullable ClassLoader loader) {
-        String url = settings.getOrDefault(URL, "");
+        String url = Places.url("reknit.locks.url", settings.getOrDefault(URL, ""));
         List<Driver> drivers = Parts.of(Driver.class, loader);
         Driver driver = Drivers.find(drivers, url, "");
         if (driver == null) {
-            throw new IllegalArgumentException("reknit.locks.url = " + Places.of(url) + ": "
-                    + (url.isEmpty()
-                            ? "allowed: where the database is, such as jdbc:postgresql://localhost/shop"
-                            : Drivers.missing(drivers, url, "")));
+            throw new IllegalArgumentException(
+                    "reknit.locks.url = " + Places.of(url) + ": " + Drivers.missing(drivers, url, ""));
         }
         Properties properties = new Properties();
         for (String each : List.of(USER, PASSWORD)) {

@@ -62,13 +62,14 @@ public final class JdbcStoreProvider implements StoreProvider {
     }
 
     private static Database connect(StoreSettings settings) {
-        String url = settings.text(URL, "");
-        if (url.isEmpty()) {
+        String value = settings.text(URL, "");
+        if (value.isEmpty()) {
             throw settings.refused(
                     URL,
                     "reknit.store." + settings.name() + ".url is missing; allowed: where the database is, such as"
                             + " jdbc:postgresql://localhost/shop");
         }
+        String url = Places.url("reknit.store." + settings.name() + ".url", value);
         long patience = millis(settings, PATIENCE, JdbcStore.PATIENCE);
         Connections connections = new OwnConnections(driver(settings, url), url, properties(settings));
         return Database.open(connections, Places.of(url), patience);

@@ -1,10 +1,23 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.internal.Redaction;
+
 /** Where a database is, for messages and people: its url without the parameters, among which a password may be. */
 final class Places {
     private Places() {}
 
     static String of(String url) {
-        return url.replaceFirst("[?;].*$", "");
+        return Redaction.of(url).replaceFirst("[?;].*$", "");
+    }
+
+    /** Parses the URL that a configuration key has. */
+    static String url(String key, String value) {
+        try {
+            return Locations.jdbcUrl(value);
+        } catch (LocationException e) {
+            throw new IllegalArgumentException(key + " = " + of(value) + ": " + e.reason(), e);
+        }
     }
 }

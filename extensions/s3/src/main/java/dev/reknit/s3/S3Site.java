@@ -59,7 +59,7 @@ final class S3Site implements Site {
                     "the endpoint is no url of a server; allowed: https://HOST[:PORT], or http://…");
         }
         Region region = Region.of(address.required(REGION, "us-east-1"));
-        String file = address.parameters().get(CREDENTIALS);
+        Path file = address.file(CREDENTIALS);
         AwsCredentials unused = credentials(file);
         client = S3Client.builder()
                 .endpointOverride(URI.create(endpoint))
@@ -80,8 +80,8 @@ final class S3Site implements Site {
     }
 
     /** Read for each request, so that they can be exchanged while the program runs. */
-    private static AwsCredentials credentials(@Nullable String file) {
-        Map<String, String> values = file == null ? System.getenv() : values(Path.of(file));
+    private static AwsCredentials credentials(@Nullable Path file) {
+        Map<String, String> values = file == null ? System.getenv() : values(file);
         String id = values.getOrDefault("AWS_ACCESS_KEY_ID", "");
         String secret = values.getOrDefault("AWS_SECRET_ACCESS_KEY", "");
         String session = values.getOrDefault("AWS_SESSION_TOKEN", "");
@@ -107,8 +107,9 @@ final class S3Site implements Site {
             }
             return values;
         } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "the credentials cannot be read: " + e + "; name a file that this user can read", e);
+            // A relative name is not shown: it may be the secret itself instead of its file.
+            throw new IllegalArgumentException("credentials=" + (file.isAbsolute() ? file : "…") + " cannot be read: "
+                    + e.getClass().getSimpleName() + "; name a file that this user can read");
         }
     }
 

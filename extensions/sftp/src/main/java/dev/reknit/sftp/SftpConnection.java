@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -46,14 +46,20 @@ record SftpConnection(SshClient client, SftpClient sftp) {
         if (uri.getHost() == null || uri.getUserInfo() == null || uri.getPath().isEmpty()) {
             throw new IllegalArgumentException("allowed: sftp://USER@HOST[:PORT]/FOLDER?key=FILE&knownHosts=FILE");
         }
+        if (uri.getRawPath().matches("/~(/.*)?")) {
+            throw new IllegalArgumentException(
+                    "an SFTP server does not expand ~; write the full path, or %7E for a folder that is named ~");
+        }
         address.required(KNOWN_HOSTS, "/etc/ssh/ssh_known_hosts");
         if (!address.parameters().containsKey(PASSWORD)) {
             address.required(KEY, "/etc/shop/id_ed25519");
         }
-        address.parameters().forEach((name, file) -> {
-            if (!Files.isReadable(Path.of(file))) {
-                throw new IllegalArgumentException(
-                        name + "=" + file + " cannot be read; name a file that this user can read");
+        address.parameters().keySet().forEach(name -> {
+            Path file = Objects.requireNonNull(address.file(name));
+            if (!Files.isReadable(file)) {
+                // A relative name is not shown: it may be the secret itself instead of its file.
+                throw new IllegalArgumentException(name + "=" + (file.isAbsolute() ? file : "…")
+                        + " cannot be read; name a file that this user can read");
             }
         });
     }
@@ -61,7 +67,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
     static SftpConnection open(SiteAddress address) throws IOException {
         URI uri = address.uri();
         int port = uri.getPort() < 0 ? PORT : uri.getPort();
-        Path knownHosts = Path.of(address.required(KNOWN_HOSTS, ""));
+        Path knownHosts = Objects.requireNonNull(address.file(KNOWN_HOSTS));
         AtomicReference<@Nullable PublicKey> refused = new AtomicReference<>();
         ServerKeyVerifier verifier = new KnownHostsServerKeyVerifier(RejectAllServerKeyVerifier.INSTANCE, knownHosts);
         SshClient client = SshClient.setUpDefaultClient();
@@ -76,7 +82,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
         CoreModuleProperties.IDLE_TIMEOUT.set(client, TIMEOUT); // Also how long an answer is waited for.
         try {
             preferKnownKeys(client, knownHosts, uri.getHost(), port);
-            identify(client, address.parameters());
+            identify(client, address);
             client.start();
             ClientSession session = client.connect(uri.getUserInfo(), uri.getHost(), port)
                     .verify(TIMEOUT)
@@ -107,17 +113,17 @@ record SftpConnection(SshClient client, SftpClient sftp) {
     }
 
     /** With a key, the password is that of the key. */
-    private static void identify(SshClient client, Map<String, String> files) throws IOException {
-        String passwordFile = files.get(PASSWORD);
+    private static void identify(SshClient client, SiteAddress address) throws IOException {
+        Path passwordFile = address.file(PASSWORD);
         String password = passwordFile == null
                 ? ""
-                : Files.readString(Path.of(passwordFile)).lines().findFirst().orElse("");
-        String key = files.get(KEY);
+                : Files.readString(passwordFile).lines().findFirst().orElse("");
+        Path key = address.file(KEY);
         if (key == null) {
             client.setKeyIdentityProvider(KeyIdentityProvider.EMPTY_KEYS_PROVIDER);
             client.addPasswordIdentity(password);
         } else {
-            FileKeyPairProvider keys = new FileKeyPairProvider(Path.of(key));
+            FileKeyPairProvider keys = new FileKeyPairProvider(key);
             keys.setPasswordFinder(FilePasswordProvider.of(password));
             client.setKeyIdentityProvider(keys);
         }

@@ -4,6 +4,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Spelling;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.LocationKeys;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
 import java.lang.annotation.Annotation;
@@ -77,7 +79,7 @@ final class SpringSettings {
     /**
      * Reads them.
      *
-     * @throws SettingException if a key has no effect
+     * @throws SettingException if a key has no effect, or a path or URL is rejected
      */
     static List<Setting> read(ConfigurableEnvironment environment, @Nullable ClassLoader loader) {
         SpringSettings read = new SpringSettings(environment, loader);
@@ -86,8 +88,22 @@ final class SpringSettings {
                 read.add(iterable);
             }
         }
+        read.settings.values().forEach(read::checkLocation);
         SettingException.throwAny(read.wrong);
         return List.copyOf(read.settings.values());
+    }
+
+    /** Fails the start, because a store or lock may be opened only much later. */
+    private void checkLocation(Setting setting) {
+        // A system property or variable with the runtime's own key overrides the value.
+        boolean isOverridden = setting.key().startsWith("reknit.store.") && environment.containsProperty(setting.key());
+        try {
+            if (!isOverridden) {
+                LocationKeys.check(setting.key(), setting.value());
+            }
+        } catch (LocationException e) {
+            wrong.add(new SettingException(setting, e.reason()));
+        }
     }
 
     /** The sources come strongest first; elements of a list come one by one, and only together. */

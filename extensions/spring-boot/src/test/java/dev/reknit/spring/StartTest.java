@@ -83,6 +83,19 @@ class StartTest {
     }
 
     @Test
+    void unresolvedOrEmptyFolder_failsTheStart(CapturedOutput output) {
+        assertThat(starts("--reknit.stores.default.folder=${SHOP_DATA}/store", "--reknit.locks.folder="))
+                .isFalse();
+
+        assertThat(output)
+                .contains(
+                        "APPLICATION FAILED TO START",
+                        "${SHOP_DATA}/store",
+                        "unresolved",
+                        "reknit.locks.folder = \"\"");
+    }
+
+    @Test
     void beanIsNotWoven_logSaysWhatToAdd(CapturedOutput output) {
         assertThat(starts()).isTrue();
 

@@ -236,7 +236,7 @@ class ArchitectureTest {
     /** By package of the runtime, the others that it uses; the root is "". */
     private static Map<String, Set<String>> arrowsOfTheRuntime() {
         Map<String, Set<String>> arrows = new TreeMap<>();
-        for (String each : List.of("context", "event", "input", "metrics", "time")) {
+        for (String each : List.of("context", "event", "input", "internal", "metrics", "time")) {
             arrows.put(each, Set.of());
         }
         arrows.put("view", Set.of("time"));
@@ -301,6 +301,7 @@ class ArchitectureTest {
                         "are in packages of the runtime other than " + to,
                         each -> (each.getPackageName() + ".").startsWith(RUNTIME)
                                 && !each.getPackageName().equals(runtime(from))
+                                && !each.getPackageName().equals(runtime("internal"))
                                 && !to.contains(inRuntime(each.getPackageName()))))
                 .check(HOUSE));
     }

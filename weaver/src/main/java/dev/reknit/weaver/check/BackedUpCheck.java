@@ -2,7 +2,10 @@ package dev.reknit.weaver.check;
 
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.backup.BackedUpFactory;
+import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.weaver.model.AnnotationValues;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The rules of {@link dev.reknit.BackedUp}. */
@@ -10,13 +13,29 @@ final class BackedUpCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {
         AnnotationValues backedUp = subject.annotation();
-        for (Violation each : BackedUpFactory.violations(backedUp.texts("value"), backedUp.number("maxWait"))) {
+        List<Violation> violations =
+                new ArrayList<>(BackedUpFactory.violations(backedUp.texts("value"), backedUp.number("maxWait")));
+        if (violations.isEmpty()) {
+            backedUp.texts("value").forEach(each -> checkPath("value", each, violations));
+        }
+        if (!backedUp.text("to").isEmpty()) {
+            checkPath("to", backedUp.text("to"), violations);
+        }
+        for (Violation each : violations) {
             problems.error(subject.declaration(), each);
         }
         Units.warn(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
         if (subject.hasPolicy("Ldev/reknit/Hedge;")) {
             problems.error(
                     subject, "cannot go with @Hedge: two attempts would write the same files; take one of the two off");
+        }
+    }
+
+    /** Whatever depends on the machine that runs the program is checked when the method is called. */
+    private static void checkPath(String attribute, String value, List<Violation> violations) {
+        if (Locations.isNeverAPath(value)) {
+            violations.add(
+                    new Violation(attribute, "\"" + Redaction.of(value) + "\"", "a local path, without variables"));
         }
     }
 }

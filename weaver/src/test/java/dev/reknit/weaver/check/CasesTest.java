@@ -52,7 +52,6 @@ class CasesTest {
 
     /** Attributes for which there is no rule, and why. */
     private static final Set<String> FREE = Set.of(
-            "BackedUp.to",
             "Atomic.arguments",
             "Checkpointed.onDivergence",
             "CircuitBreaker.window",

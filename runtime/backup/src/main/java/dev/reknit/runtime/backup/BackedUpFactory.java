@@ -10,6 +10,7 @@ import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.internal.Redaction;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,13 +46,11 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
             found.add(new Violation("value", "{}", "one path or more"));
         }
         for (String each : paths) {
-            if (each.isBlank()
-                    || each.contains("*")
-                    || each.contains("${")
-                    || each.startsWith("~/")
-                    || each.contains("\0")) {
+            if (each.isBlank() || each.contains("*") || each.contains("${") || each.contains("\0")) {
                 found.add(new Violation(
-                        "value", "\"" + each + "\"", "the path of a folder or file, without patterns and variables"));
+                        "value",
+                        "\"" + Redaction.of(each) + "\"",
+                        "the path of a folder or file, without patterns and variables"));
             }
         }
         if (maxWait < 0) {

@@ -6,13 +6,15 @@ import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one call: each attempt waits for its turn, backs them up, and puts them back unless it succeeds. */
@@ -76,10 +80,13 @@ final class BackedUpLayer implements Layer {
         Set<Path> paths = new TreeSet<>();
         try {
             for (String each : annotation.value()) {
-                paths.add(FileAttributes.real(Path.of(each)));
+                paths.add(FileAttributes.real(Locations.path(each)));
             }
-        } catch (IOException | InvalidPathException e) {
-            throw failure("was not called, since its files cannot be found: " + e, e);
+        } catch (IOException | LocationException e) {
+            throw failure(
+                    "was not called, since its files cannot be found: "
+                            + (e instanceof IOException ? e : e.getMessage()),
+                    e);
         }
         return List.copyOf(paths);
     }
@@ -150,7 +157,7 @@ final class BackedUpLayer implements Layer {
     }
 
     private String files() {
-        return String.join(", ", annotation.value());
+        return Stream.of(annotation.value()).map(Redaction::of).collect(Collectors.joining(", "));
     }
 
     private void tell(String what, @Nullable Throwable failure) {
@@ -190,7 +197,7 @@ final class BackedUpLayer implements Layer {
                 isBackedUp = true;
             } catch (InterruptedException stop) {
                 throw interrupted(stop);
-            } catch (IOException | StoreException e) {
+            } catch (IOException | StoreException | LocationException e) {
                 throw failure("was not called, since its files cannot be backed up: " + e.getMessage(), e);
             } finally {
                 lock.unlock();

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.BackupFileReader;
 import dev.reknit.runtime.store.BackupFileWriter;
@@ -171,7 +172,7 @@ public final class BackupRepository implements AutoCloseable {
      * @throws StoreException if it cannot be done; those that were there are whole, and the next one goes on from here
      */
     public Backup backUp(Path source, BackupOptions options) {
-        return backUp(source, own(), options);
+        return backUp(Locations.path(source), own(), options);
     }
 
     /** The repository may be within the folder that it has backups of. */
@@ -376,14 +377,14 @@ public final class BackupRepository implements AutoCloseable {
      * Puts back what a backup has: all of it, or one file or folder with what is in it. Each byte is checked.
      *
      * @param path of what is wanted, from the folder that was backed up; empty for all
-     * @param target what the folder or file is to be called; files that are there as they should be stay
+     * @param to what the folder or file is to be called; files that are there as they should be stay
      * @param replace whether files may be there that are others, which then become as the backup has them, or are deleted, unless it has left them out or missed them
      * @return how many files, and their bytes
      * @throws StoreException if it cannot be done; it can be tried again with {@code replace}
      */
     public BackupProgress restore(
-            Backup backup, String path, Path target, boolean replace, Consumer<BackupProgress> progress) {
-
+            Backup backup, String path, Path to, boolean replace, Consumer<BackupProgress> progress) {
+        Path target = Locations.path(to);
         String wanted = Path.of(path).normalize().toString().replace(File.separatorChar, '/');
         // A link that is given for all of it leads to the folder, as it did for the backup.
         Path place = attempt(

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class FileSavepoint {
     static FileSavepoint open(Path path, String to) {
         Path place = to.isEmpty()
                 ? path.resolveSibling("." + path.getFileName() + SUFFIX)
-                : Path.of(to)
+                : Locations.path(to)
                         .toAbsolutePath()
                         .normalize()
                         .resolve(path.getFileName() + "-"

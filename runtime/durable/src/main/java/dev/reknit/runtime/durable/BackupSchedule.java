@@ -87,7 +87,7 @@ public final class BackupSchedule {
         this.source = source;
         this.copies = copies;
         this.keys = keys;
-        this.target = Path.of(settings.text(TO, ""));
+        this.target = settings.path(TO, "");
         this.turn = TURNS.computeIfAbsent(target.toAbsolutePath().normalize(), any -> new Object());
         Duration period = settings.duration(EVERY, Duration.ZERO);
         this.every = period.isZero() ? null : period;

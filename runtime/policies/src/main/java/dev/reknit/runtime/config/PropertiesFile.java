@@ -1,8 +1,10 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.LocationKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Reads the format of {@link java.util.Properties#load(java.io.Reader)}, as {@link Texts} finds out its encoding, and keeps the line of
@@ -137,7 +139,18 @@ public final class PropertiesFile {
             value = afterBlanks(logical, value + 1);
         }
         String key = unescaped(logical.subSequence(0, end), first);
-        return new Setting(key, unescaped(logical.subSequence(value, length), first), name + ":" + first);
+        String escaped = logical.subSequence(value, length).toString();
+        boolean hasEscapedPath = escaped.indexOf('\\') >= 0 && LocationKeys.hasPath(Texts.trimmed(key));
+        return new Setting(key, unescaped(hasEscapedPath ? marked(escaped) : escaped, first), name + ":" + first);
+    }
+
+    /** Marks each backslash that looks like a separator, so that the path is rejected instead of misread. */
+    private static String marked(String path) {
+        return Pattern.compile("\\\\(?:[\\\\/ :=#!\"']|u\\p{XDigit}{4}|(.))")
+                .matcher(path)
+                .replaceAll(escape -> escape.group(1) == null
+                        ? "$0"
+                        : LocationKeys.LOST_BACKSLASH + (escape.group(1).equals("u") ? "u" : "$0"));
     }
 
     private static int afterBlanks(CharSequence logical, int from) {

@@ -1,5 +1,8 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.runtime.internal.LocationKeys;
+import dev.reknit.runtime.internal.Redaction;
+
 /**
  * A value that somebody set.
  *
@@ -14,9 +17,10 @@ public record Setting(String key, String value, String origin) {
         value = Texts.trimmed(value);
     }
 
-    /** As messages show it. */
+    /** Formats the setting for a message, without the secrets of a URL. */
     @Override
     public String toString() {
-        return key + " = \"" + value + "\" (" + origin + ")";
+        boolean mayBeUrl = key.startsWith("reknit.") || LocationKeys.hasPath(key);
+        return key + " = \"" + (mayBeUrl ? Redaction.of(value) : value) + "\" (" + origin + ")";
     }
 }

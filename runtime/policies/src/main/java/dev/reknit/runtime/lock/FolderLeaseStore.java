@@ -1,6 +1,6 @@
 package dev.reknit.runtime.lock;
 
-import java.io.File;
+import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URLDecoder;
@@ -147,8 +147,8 @@ public final class FolderLeaseStore implements LeaseStore {
     public static Map<String, Answer> holders(Path folder) throws IOException {
         Map<String, Answer> found = new TreeMap<>();
         synchronized (OPEN) {
-            try (DirectoryStream<Path> files =
-                    Files.newDirectoryStream(folder.toAbsolutePath().normalize(), "*" + SUFFIX)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(
+                    Locations.path(folder).toAbsolutePath().normalize(), "*" + SUFFIX)) {
                 for (Path each : files) {
                     Matcher text = HELD.matcher(
                             OPEN.contains(each) ? "" : Files.readString(each, StandardCharsets.ISO_8859_1));
@@ -169,9 +169,8 @@ public final class FolderLeaseStore implements LeaseStore {
     }
 
     /** Where programs of the same user find each other. */
-    static String usual() {
-        return System.getProperty("java.io.tmpdir") + File.separator + "reknit-locks-"
-                + System.getProperty("user.name");
+    static Path usual() {
+        return Path.of(System.getProperty("java.io.tmpdir"), "reknit-locks-" + System.getProperty("user.name"));
     }
 
     @Override

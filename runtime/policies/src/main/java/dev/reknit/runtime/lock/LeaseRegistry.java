@@ -4,7 +4,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
-import java.nio.file.Path;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -157,10 +158,14 @@ public final class LeaseRegistry implements AutoCloseable {
 
     private LeaseStore ofThisMachine(@Nullable Setting folder, boolean isAskedFor) {
         if (folder != null) {
-            return new FolderLeaseStore(Path.of(folder.value().strip()));
+            try {
+                return new FolderLeaseStore(Locations.path(folder.value().strip()));
+            } catch (LocationException e) {
+                throw new SettingException(folder, e.reason());
+            }
         }
         return isAskedFor || environment == Environment.system()
-                ? new FolderLeaseStore(Path.of(FolderLeaseStore.usual()))
+                ? new FolderLeaseStore(FolderLeaseStore.usual())
                 : new MemoryLeaseStore();
     }
 

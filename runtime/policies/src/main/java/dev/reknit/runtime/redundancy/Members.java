@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.PoolEvent;
+import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -86,7 +87,8 @@ public final class Members<T> implements Iterable<T> {
      * @param make makes the instance of a line, which has no white space around it
      */
     public static <T> Members<T> ofFile(Path file, Function<String, ? extends T> make) {
-        return new Members<>(file.toString(), () -> lines(file), make, Duration.ofSeconds(10));
+        Path checked = Locations.path(file);
+        return new Members<>(checked.toString(), () -> lines(checked), make, Duration.ofSeconds(10));
     }
 
     private static List<String> lines(Path file) throws IOException {

@@ -2,10 +2,10 @@ package dev.reknit.runtime.quorum;
 
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.Values;
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.lock.LeaseStoreProvider;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ public final class QuorumLeaseStoreProvider implements LeaseStoreProvider {
      */
     public static LeaseStore open(String members, Duration length, @Nullable ClassLoader loader) {
         long patience = Math.min(Quorum.PATIENCE.toMillis(), Math.max(1, length.toMillis() / 3));
-        return Quorum.open(List.of(members.split(",", -1)), Duration.ofMillis(patience), loader)
+        return Quorum.open(Locations.split(members), Duration.ofMillis(patience), loader)
                 .leases(length);
     }
 }

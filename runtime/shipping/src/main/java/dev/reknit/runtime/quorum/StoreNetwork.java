@@ -3,10 +3,11 @@ package dev.reknit.runtime.quorum;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.store.IoThread;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * counting, since nothing else shows that before the majority is gone.
  */
 final class StoreNetwork implements Network, AutoCloseable {
-    private static final Pattern URL = Pattern.compile("[a-zA-Z][a-zA-Z0-9+]+:.*");
+
     private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=[?&;])\\w*password=[^&;#]*[&;]?");
     private static final int MOST_WAITING = 4096;
     private static final long CLOSING_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -48,7 +49,7 @@ final class StoreNetwork implements Network, AutoCloseable {
      */
     String introduce(String address) {
         String place = place(address);
-        links.computeIfAbsent(place, any -> new Link(place, open(address.strip())));
+        links.computeIfAbsent(place, any -> new Link(place, open(Locations.parse(address.strip()))));
         return place;
     }
 
@@ -58,22 +59,24 @@ final class StoreNetwork implements Network, AutoCloseable {
             throw new IllegalArgumentException(
                     "a member has no address; allowed: folders and urls of databases, with commas between");
         }
-        return URL.matcher(text).matches()
-                ? PASSWORD.matcher(text).replaceAll("").replaceFirst("[?&;](?=#|$)", "")
-                : Path.of(text).toAbsolutePath().normalize().toString();
+        Location location = Locations.parse(text);
+        return location instanceof Location.Local folder
+                ? folder.path().toAbsolutePath().normalize().toString()
+                : PASSWORD.matcher(location.text()).replaceAll("").replaceFirst("[?&;](?=#|$)", "");
     }
 
-    private MemberStore open(String address) {
-        if (!URL.matcher(address).matches()) {
-            return new FolderMemberStore(Path.of(place(address)));
+    private MemberStore open(Location location) {
+        if (location instanceof Location.Local folder) {
+            return new FolderMemberStore(folder.path().toAbsolutePath().normalize());
         }
+        String address = location.text();
         for (MemberStoreProvider each : Parts.of(MemberStoreProvider.class, loader)) {
             if (each.knows(address)) {
                 return each.open(address, loader);
             }
         }
         throw new IllegalArgumentException(
-                place(address)
+                location
                         + " cannot be a member; allowed: a folder, or with reknit-jdbc and a driver on the class path a url that begins with jdbc:");
     }
 
@@ -82,7 +85,8 @@ final class StoreNetwork implements Network, AutoCloseable {
         forgetFormer(request.membership());
         try {
             checkOpen();
-            links.computeIfAbsent(place, any -> new Link(place, open(place))).send(request, replies);
+            links.computeIfAbsent(place, any -> new Link(place, open(Locations.parse(place))))
+                    .send(request, replies);
         } catch (IllegalArgumentException | QuorumException e) {
             replies.accept(Reply.failed(String.valueOf(e.getMessage())));
         }

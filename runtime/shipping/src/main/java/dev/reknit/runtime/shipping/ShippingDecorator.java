@@ -7,12 +7,21 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreDecorator;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Has stores shipped as {@code reknit.store.<name>.ship.…} says. */
 public final class ShippingDecorator implements StoreDecorator {
     /** Called by {@link Stores}. */
     public ShippingDecorator() {}
+
+    @Override
+    public void validate(StoreSettings own) {
+        StoreSettings settings = settings(own);
+        if (settings != null) {
+            withAddress(settings, SiteAddress::resolve);
+        }
+    }
 
     @Override
     public Store decorate(Store store, StoreSettings own, Environment environment) {
@@ -52,8 +61,12 @@ public final class ShippingDecorator implements StoreDecorator {
     }
 
     static Site site(StoreSettings settings) {
+        return withAddress(settings, Site::at);
+    }
+
+    private static <T> T withAddress(StoreSettings settings, BiFunction<String, @Nullable ClassLoader, T> use) {
         try {
-            return Site.at(settings.text(ShippingSettings.TO, ""), settings.loader());
+            return use.apply(settings.text(ShippingSettings.TO, ""), settings.loader());
         } catch (IllegalArgumentException e) {
             // Without the value: one that is refused may have a password.
             throw new IllegalArgumentException("reknit.store." + settings.name() + ".ship.to: " + e.getMessage(), e);

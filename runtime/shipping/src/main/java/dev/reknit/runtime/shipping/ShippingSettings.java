@@ -1,5 +1,6 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.time.Nanos;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ record ShippingSettings(
                 maxLoss,
                 within(settings, PATIENCE, Duration.ofSeconds(30), Duration.ofSeconds(1), LONGEST),
                 members.isEmpty() ? Terms.Guard.NONE : new Terms.Guard(members, lease),
-                backups.isEmpty() ? null : Path.of(backups));
+                backups.isEmpty() ? null : Locations.path(backups));
     }
 
     private static Duration within(

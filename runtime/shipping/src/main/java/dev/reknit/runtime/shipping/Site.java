@@ -1,8 +1,6 @@
 package dev.reknit.runtime.shipping;
 
-import dev.reknit.runtime.Parts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -53,16 +51,6 @@ public interface Site extends AutoCloseable {
      * @throws IllegalArgumentException if the address cannot be used
      */
     static Site at(String address, @Nullable ClassLoader loader) {
-        if (!address.matches("[a-zA-Z][a-zA-Z0-9+]+:.*")) {
-            return new FolderSite(Path.of(address).toAbsolutePath().normalize());
-        }
-        String scheme = address.substring(0, address.indexOf(':'));
-        for (SiteProvider each : Parts.of(SiteProvider.class, loader)) {
-            if (each.scheme().equals(scheme)) {
-                return each.open(SiteAddress.parse(address, each.parameters()));
-            }
-        }
-        throw new IllegalArgumentException("nothing on the class path ships to " + scheme
-                + ":; allowed: a folder, sftp://… with reknit-sftp, s3://… with reknit-s3");
+        return SiteAddress.resolve(address, loader).get();
     }
 }

@@ -1,15 +1,40 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The url of a site. It has no secrets, only the names of files or variables that have them, so it may be shown. */
 public record SiteAddress(URI uri, Map<String, String> parameters) {
+    /** Checks a folder or URL, and returns the step that opens its site. */
+    static Supplier<Site> resolve(String address, @Nullable ClassLoader loader) {
+        Location location = Locations.parse(address);
+        if (location instanceof Location.Local folder) {
+            return () -> new FolderSite(folder.path().toAbsolutePath().normalize());
+        }
+        String scheme = ((Location.Remote) location).scheme();
+        for (SiteProvider each : Parts.of(SiteProvider.class, loader)) {
+            if (each.scheme().equalsIgnoreCase(scheme)) {
+                SiteAddress parsed = parse(location.text(), each.parameters());
+                return () -> each.open(parsed);
+            }
+        }
+        throw new IllegalArgumentException("nothing on the class path ships to " + scheme
+                + ":; allowed: a folder, sftp://… with reknit-sftp, s3://… with reknit-s3."
+                + " The reknit launcher of reknit-distribution includes both");
+    }
+
     static SiteAddress parse(String text, List<String> allowed) {
         URI uri;
         try {
@@ -18,7 +43,12 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
             throw new IllegalArgumentException("the address is no url: " + e.getReason() + " at character "
                     + e.getIndex() + "; write a blank as %20");
         }
-        if (uri.getAuthority() == null || uri.getAuthority().matches(".*:.*@.*")) {
+        if (uri.getAuthority() == null) {
+            throw new IllegalArgumentException(
+                    "the address has no host or bucket; write two slashes before it: " + uri.getScheme() + "://…");
+        }
+        // Not the authority alone: a secret key of S3 may contain a slash.
+        if (text.matches("[^/]*//([^/?]*:[^/?]*|[^/@?]*:(?!\\d+[/?]).*)@.*")) {
             throw new IllegalArgumentException("allowed: " + uri.getScheme() + "://…, without a password in it");
         }
         Map<String, String> parameters = new HashMap<>();
@@ -46,6 +76,21 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
                     + (parameters.isEmpty() ? "?" : "&") + name + "=" + example);
         }
         return value;
+    }
+
+    /**
+     * Returns the local file that a parameter names, or null if the parameter is absent.
+     *
+     * @throws IllegalArgumentException if the value is not a local path
+     */
+    public @Nullable Path file(String name) {
+        String value = parameters.get(name);
+        try {
+            return value == null ? null : Locations.path(value);
+        } catch (LocationException e) {
+            // Without the value: it may be the secret itself instead of its file.
+            throw new IllegalArgumentException("the parameter " + name + " must name a file: " + e.reason());
+        }
     }
 
     @Override

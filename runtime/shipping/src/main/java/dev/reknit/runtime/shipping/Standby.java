@@ -1,5 +1,6 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.quorum.Quorum;
 import dev.reknit.runtime.quorum.QuorumException;
 import dev.reknit.runtime.shipping.Terms.Term;
@@ -12,7 +13,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -191,7 +191,7 @@ public final class Standby implements AutoCloseable {
             site.delete(probe);
             Terms.Guard guard = guard();
             if (guard.exists()) {
-                try (Quorum asked = Quorum.open(List.of(guard.members().split(",")), guard.length(), loader)) {
+                try (Quorum asked = Quorum.open(Locations.split(guard.members()), guard.length(), loader)) {
                     var unusedHolders = asked.holders();
                 } catch (QuorumException e) {
                     throw new IOException(e.getMessage() + WITHOUT_QUORUM, e);

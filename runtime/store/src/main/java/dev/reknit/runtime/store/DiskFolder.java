@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -41,8 +42,10 @@ public final class DiskFolder implements Folder {
      *
      * @throws StoreLockedException if it is open already, in this or another process, which the message names
      * @throws StoreException if it cannot be created, written or read; what has been created stays
+     * @throws IllegalArgumentException if the path was made from a URL or has an unresolved variable
      */
-    public static DiskFolder open(Path path) {
+    public static DiskFolder open(Path folder) {
+        Path path = Locations.path(folder);
         try {
             return IoThread.call(() -> {
                 create(path.toAbsolutePath());

@@ -63,6 +63,6 @@ public final class FolderStoreProvider implements StoreProvider {
     /** Where nothing is said, each store has a folder of its own. */
     public static Path folder(StoreSettings settings) {
         String otherwise = "reknit-store" + (settings.name().equals(Stores.DEFAULT) ? "" : "-" + settings.name());
-        return settings.path(FOLDER, settings.text(FOLDER, otherwise));
+        return settings.path(FOLDER, otherwise);
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +50,9 @@ public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, b
         if (text.equals("none")) {
             return null;
         }
-        if (text.startsWith("file:")) {
-            return KeyRing.ofFile(settings.path(ENCRYPTION, text.substring("file:".length())));
+        Path file = settings.fileReference(ENCRYPTION);
+        if (file != null) {
+            return KeyRing.ofFile(file);
         }
         if (text.startsWith("variable:")) {
             return KeyRing.ofVariable(text.substring("variable:".length()));

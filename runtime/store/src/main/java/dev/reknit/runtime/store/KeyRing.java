@@ -1,6 +1,7 @@
 package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.config.Texts;
+import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,7 +51,8 @@ public final class KeyRing implements KeyProvider {
      *
      * @throws StoreException if it cannot be read, if others have access to it, or if it does not have the form above
      */
-    public static KeyRing ofFile(Path file) {
+    public static KeyRing ofFile(Path path) {
+        Path file = Locations.path(path);
         String text;
         try {
             text = IoThread.call(() -> {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,7 +19,7 @@ public final class ReadOnlyFolder extends ReadFolder {
 
     /** Looks at a folder. */
     public ReadOnlyFolder(Path path) {
-        this.path = path.toAbsolutePath().normalize();
+        this.path = Locations.path(path).toAbsolutePath().normalize();
     }
 
     @Override

@@ -5,6 +5,13 @@ import dev.reknit.runtime.Environment;
 /** Adds to stores of any type what is configured for them. Has a public constructor without parameters. */
 public interface StoreDecorator {
     /**
+     * Checks the settings before the store is opened, so that a mistake creates nothing.
+     *
+     * @throws IllegalArgumentException if a setting is not allowed
+     */
+    default void validate(StoreSettings settings) {}
+
+    /**
      * Takes up a store that was opened, before anything is written to it.
      *
      * @return the store itself if nothing is configured; otherwise one that closes it with itself

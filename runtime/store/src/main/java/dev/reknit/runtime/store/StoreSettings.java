@@ -5,7 +5,9 @@ import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Values;
-import java.nio.file.InvalidPathException;
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.LocationKeys;
+import dev.reknit.runtime.internal.Locations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,12 +69,33 @@ public final class StoreSettings {
         return setting == null ? otherwise : setting.value().strip();
     }
 
-    /** The path that a setting, or a part of it, names. */
-    Path path(String word, String text) {
+    /** Returns a local file or folder, read as {@code docs/configuration.md} specifies for paths. */
+    public Path path(String word, String otherwise) {
         try {
-            return Path.of(text);
-        } catch (InvalidPathException e) {
-            throw refused(word, "not a path: " + e.getReason());
+            return settings.containsKey(word) ? Locations.path(text(word, "")) : Path.of(otherwise);
+        } catch (LocationException e) {
+            throw refused(word, e.reason());
+        }
+    }
+
+    /** Returns the file of a value {@code file:<path>}, or null if the value has another form or is not set. */
+    public @Nullable Path fileReference(String word) {
+        try {
+            return Locations.fileReference(text(word, ""));
+        } catch (LocationException e) {
+            throw refused(word, e.reason());
+        }
+    }
+
+    /** Rejects a bad backup or shipping target before the store creates anything. */
+    void checkTargets() {
+        List<String> keys = List.of(name + ".backup.to", name + ".ship.to", name + ".ship.quorum");
+        for (Setting each : configuration.named(PREFIX, keys, loader).values()) {
+            try {
+                LocationKeys.check(each.key(), each.value());
+            } catch (LocationException e) {
+                throw new SettingException(each, e.reason());
+            }
         }
     }
 

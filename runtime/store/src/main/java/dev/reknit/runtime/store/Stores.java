@@ -183,6 +183,7 @@ public final class Stores implements AutoCloseable {
         if (provider == null) {
             throw settings.refused(TYPE, "allowed: " + String.join(", ", providers.keySet()));
         }
+        settings.checkTargets();
         return provider;
     }
 
@@ -198,6 +199,7 @@ public final class Stores implements AutoCloseable {
                     "its url has no effect, and it is in a folder. Set reknit.store." + name + ".type = jdbc",
                     null);
         }
+        decorators(settings).forEach(each -> each.validate(settings));
         try {
             return new NamedStore(name, decorated(provider.open(settings), settings), onFailure, environment);
         } catch (StoreLockedException | StoreCorruptException neverInMemory) {

@@ -41,6 +41,11 @@ class BackedUpTest {
     }
 
     static final class Writer {
+        @BackedUp(value = REPORTS, to = ROOT + "/$BACKUPS")
+        void unresolved(Body body) throws IOException {
+            body.run();
+        }
+
         @BackedUp({REPORTS, ROOT + "/index"})
         void both(Body body) throws IOException {
             assertBackedUp(REPORTS);
@@ -95,6 +100,16 @@ class BackedUpTest {
         Tree.write(MAY, "old");
         Tree.write(Path.of(REPORTS, "gone"), "here");
         Files.createSymbolicLink(Path.of(REPORTS, "link"), Path.of("gone"));
+    }
+
+    @Test
+    void unresolvedTarget_failsBeforeTheBodyRuns() {
+        assertThatThrownBy(() -> writer.unresolved(() -> Tree.write(MAY, "new")))
+                .isInstanceOf(BackedUpException.class)
+                .hasMessageContainingAll("$BACKUPS", "variable");
+
+        assertThat(MAY).hasContent("old");
+        assertThat(Path.of(ROOT, "$BACKUPS")).doesNotExist();
     }
 
     @Test

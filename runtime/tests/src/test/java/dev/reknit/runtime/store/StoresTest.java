@@ -43,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stores by their names, and what becomes of those who use one that ends. */
 @ReknitTest
@@ -79,6 +81,32 @@ class StoresTest {
         List<Long> positions = new ArrayList<>();
         store.read(store.first(), (position, type, data) -> positions.add(position));
         return positions;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "folder, '', empty",
+        "folder, ${DATA}/store, variable",
+        "backup.to, s3://id:hush@bucket/shop, local path",
+        "ship.to, ann@nas:/shop, sftp://",
+        "ship.to, gs://bucket, gs:",
+        "ship.quorum, 'a,$B,c', variable",
+        "encryption, file:%KEYS%, variable"
+    })
+    void badLocation_isRejectedBeforeAnythingIsCreated(String word, String value, String cause) {
+        configure("orders.folder", temporary.resolve("orders").toString(), "orders." + word, value);
+
+        assertThatThrownBy(() -> stores.named("orders"))
+                .hasMessageContainingAll("reknit.store.orders." + word, cause)
+                .hasMessageNotContaining("hush");
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
+    void pathMadeFromAUrl_isRejectedByTheApi() {
+        assertThatThrownBy(() -> DiskFolder.open(temporary.resolve("s3://bucket")))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThat(temporary).isEmptyDirectory();
     }
 
     @Test

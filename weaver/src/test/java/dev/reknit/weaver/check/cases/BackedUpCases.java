@@ -35,6 +35,16 @@ final class BackedUpCases {
                 "error: @BackedUp.value = \"*.txt\": is out of range; allowed: the path of a folder or file, without patterns and variables")
         void pattern() {}
 
+        @BackedUp(value = "reports", to = "s3://id:secret@bucket/shop")
+        @Expect(
+                "error: @BackedUp.to = \"s3://id:***@bucket/shop\": is out of range; allowed: a local path, without variables")
+        void remoteTarget() {}
+
+        @BackedUp("classpath:reports")
+        @Expect(
+                "error: @BackedUp.value = \"classpath:reports\": is out of range; allowed: a local path, without variables")
+        void resource() {}
+
         @Hedge
         @BackedUp("reports")
         @Expect(

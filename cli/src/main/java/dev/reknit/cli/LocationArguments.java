@@ -1,0 +1,53 @@
+package dev.reknit.cli;
+
+import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.internal.Locations;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Parses paths and URLs with the other arguments, so that a command with a bad one does nothing at all. */
+final class LocationArguments {
+    private LocationArguments() {}
+
+    /** Converts every argument of type {@link Path}. */
+    static Path path(String value) {
+        return converted(() -> Locations.path(value));
+    }
+
+    /** For any other exception, picocli would print the value with its password. */
+    private static <T> T converted(Supplier<T> parse) {
+        try {
+            return parse.get();
+        } catch (LocationException | CannotException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+
+    /** A folder, or the URL of a database that can hold a store. */
+    static final class Store implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return converted(() -> new StorePlace(value).supported().text());
+        }
+    }
+
+    /** A folder or any URL. */
+    static final class Address implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return converted(() -> Locations.parse(value).text());
+        }
+    }
+
+    /** Folders and URLs, separated by commas. */
+    static final class Members implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return String.join(
+                    ",",
+                    Locations.split(value).stream().map(new Address()::convert).toList());
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package dev.reknit.runtime.internal;
+
+/** A path or URL is rejected. The message has the value without its secrets, the cause and the remedy. */
+public final class LocationException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    private final String reason;
+
+    LocationException(String value, String reason) {
+        super("\"" + Redaction.of(value) + "\": " + reason);
+        this.reason = reason;
+    }
+
+    /** Returns cause and remedy, for a caller that shows the value itself. */
+    public String reason() {
+        return reason;
+    }
+}

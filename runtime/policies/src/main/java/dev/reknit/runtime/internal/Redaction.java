@@ -1,0 +1,36 @@
+package dev.reknit.runtime.internal;
+
+import java.util.regex.Pattern;
+
+/** Prepares a value for a message. Rejected URLs are often malformed, so this matches patterns instead of parsing. */
+public final class Redaction {
+    /** The value runs up to the next parameter, because people do not encode the {@code &} of a password. */
+    private static final Pattern PARAMETER = Pattern.compile(
+            "(?is)([?&;:(, ][\\w.-]*(?:pass|pwd|secret|token|sig|key|credential|auth)[\\w.-]*=).*?(?=[&;][\\w.-]+=|$)");
+
+    /** {@code //user:password@}, but not {@code //host:5432/shop?user=ann@example.com}. */
+    private static final Pattern PASSWORD =
+            Pattern.compile("(?s)((?:[:/]/|:\\\\+)[^/:?\\[]*:)(?!\\d+(?:[/,][^@]*)?[?;][^@]*=).*@");
+
+    /** {@code user:password@host} without a scheme, Oracle's {@code user/password@}, and {@code https://token@}. */
+    private static final Pattern OTHER_LOGIN = Pattern.compile(
+            "(?i)(^(?!\\W*jdbc:)[^/:@]{2,}:(?![/\\\\])|:(?:thin|oci):[^/@]+/|https?:/+(?=[^/:]+@))[^?]*@");
+
+    private Redaction() {}
+
+    /** Masks passwords, tokens and keys of a URL, and shows control characters as the escapes that produce them. */
+    public static String of(String value) {
+        String masked =
+                PARAMETER.matcher(PASSWORD.matcher(value).replaceAll("$1***@")).replaceAll("$1***");
+        return OTHER_LOGIN
+                .matcher(masked)
+                .replaceAll("$1***@")
+                .replaceAll(LocationKeys.LOST_BACKSLASH + "(?=\\s)", "")
+                .replace(LocationKeys.LOST_BACKSLASH, "\\")
+                .replace("\t", "\\t")
+                .replace("\n", "\\n")
+                .replace("\r", "\\r")
+                .replace("\f", "\\f")
+                .replace("\0", "\\0");
+    }
+}

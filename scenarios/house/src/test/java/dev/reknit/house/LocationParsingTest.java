@@ -1,0 +1,73 @@
+package dev.reknit.house;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Text becomes a path or URL only through {@code Locations}, unless no user has typed it. */
+class LocationParsingTest {
+    private static final Pattern CONVERSION = Pattern.compile(
+            "\\b(?:(?:Path\\.of|Paths\\.get|URI\\.create|new (?:java\\.\\w+\\.)?(?:URI|URL|RandomAccessFile"
+                    + "|File(?:InputStream|OutputStream|Reader|Writer)?)|getPath)\\(\\s*+(?![\")])[\\w.]*"
+                    + "|Path::of|Paths::get|URI::create|(?:File|URI|URL)::new)");
+
+    /** Each conversion outside the parser, by class and first argument. */
+    private static final String EXEMPT = """
+            # Constants and defaults.
+            FolderLeaseStore Path.of System.getProperty
+            Inputs Path.of ClassPathFiles.NAME
+            ReportCommand Path.of RuleFile.NAME
+            RuleFiles new File RuleFile.NAME
+            StoreSettings Path.of otherwise
+            # Supplied by the JVM or by Maven.
+            AbstractWeaveMojo Path.of each
+            AbstractWeaveMojo Path.of project.getBuild
+            AttachCommand Path.of Startup.class
+            Place new File new
+            ReknitAgent new File source.getLocation
+            ReportMojo Path.of each
+            SharedFiles Path.of e.getFile
+            # Derived from a location that is already parsed.
+            BackupRepository Path.of folder.toString
+            ClusterFiles new File folder
+            FolderStoreProvider new File new
+            Machine new FileInputStream file
+            S3Site URI.create endpoint
+            SiteAddress new URI text
+            # Stored data, and names inside a backup or database.
+            BackupRepository Path.of path
+            BackupRepository Path.of wanted
+            FolderRestore getPath entry.target
+            JdbcFolderView new File pieces
+            RestoreCommand Path.of backup.source
+            RestoreCommand Path.of path
+            Values File::new
+            Values URI::create
+            """;
+
+    @Test
+    void productCode_doesNotBypassTheParser() {
+        List<String> found = House.sources(".java").stream()
+                .filter(each -> each.path().contains("/src/main/"))
+                .filter(each -> !each.path().matches("(samples|scenarios|benchmarks|stress)/.*|.*/src/it/.*"))
+                .filter(each -> !each.path().contains("/runtime/internal/Location"))
+                .flatMap(LocationParsingTest::conversions)
+                .filter(each -> !each.endsWith(".toFile"))
+                .toList();
+
+        assertThat(found)
+                .as("parse what a user supplies with Locations; exempt other text here, under its reason")
+                .hasSameElementsAs(
+                        EXEMPT.lines().filter(each -> !each.startsWith("#")).toList());
+    }
+
+    private static Stream<String> conversions(House.Source source) {
+        return CONVERSION
+                .matcher(source.text())
+                .results()
+                .map(each -> source.name().replace(".java", " ") + each.group().replaceFirst("\\(\\s*", " "));
+    }
+}
