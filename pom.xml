@@ -32,6 +32,7 @@
         <module>cli</module>
         <module>maven-plugin</module>
         <module>extensions</module>
+        <module>distribution</module>
         <!-- Not published, but Maven resolves it as a test dependency of reknit-jdbc even when tests are skipped. -->
         <module>samples/postgres</module>
     </modules>
@@ -67,6 +68,7 @@
         <slf4j.version>2.0.20</slf4j.version>
         <log4j.version>2.24.3</log4j.version>
         <picocli.version>4.7.7</picocli.version>
+        <postgresql.version>42.7.15</postgresql.version>
         <spring-boot.version>4.2.0</spring-boot.version>
         <jackson.version>2.22.4</jackson.version>
 

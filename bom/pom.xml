@@ -135,6 +135,18 @@
             </dependency>
             <dependency>
                 <groupId>dev.reknit</groupId>
+                <artifactId>reknit-distribution</artifactId>
+                <version>${project.version}</version>
+                <type>tar.gz</type>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-distribution</artifactId>
+                <version>${project.version}</version>
+                <type>zip</type>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
                 <artifactId>reknit-maven-plugin</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -20,7 +20,7 @@
         <dependency>
             <groupId>org.postgresql</groupId>
             <artifactId>postgresql</artifactId>
-            <version>42.7.15</version>
+            <version>${postgresql.version}</version>
         </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>

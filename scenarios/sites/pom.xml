@@ -66,6 +66,20 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <!-- Only to be built first: tests run its launcher. -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-distribution</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
         <!-- Keeps its objects in memory, so it needs no client of any cloud. -->
         <dependency>
             <groupId>org.gaul</groupId>

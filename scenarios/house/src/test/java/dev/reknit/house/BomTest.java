@@ -35,13 +35,15 @@ class BomTest {
         List<String> published = House.sources("pom.xml").stream()
                 .filter(each -> each.name().equals("pom.xml"))
                 .filter(each -> NOT_PUBLISHED.stream().noneMatch(each.path()::startsWith))
-                .filter(each -> !each.path().contains("/src/") && !each.text().contains("<packaging>pom</packaging>"))
+                .filter(each -> !each.path().contains("/src/"))
+                .filter(each -> !each.text().contains("<packaging>pom</packaging>")
+                        || each.path().startsWith("distribution/"))
                 .map(each -> first(ARTIFACT, PARENT.matcher(each.text()).replaceFirst("")))
                 .toList();
         String managed = pom("bom/pom.xml").replaceFirst("(?s)^.*<dependencyManagement>", "");
         Stream<String> inIt = ARTIFACT.matcher(managed).results().map(each -> each.group(1));
 
-        assertThat(inIt).containsExactlyInAnyOrderElementsOf(published);
+        assertThat(inIt.distinct()).containsExactlyInAnyOrderElementsOf(published);
     }
 
     @Test

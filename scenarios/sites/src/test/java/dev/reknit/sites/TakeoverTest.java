@@ -395,7 +395,7 @@ class TakeoverTest {
         try (PostgresServer server = new PostgresServer()) {
             String second = server.newSchemaUrl();
             book("one", "type=jdbc", "url=" + server.newSchemaUrl(), "ship.maxLoss=0s");
-            reknit(0, "takeover", at("site"), "--to", second);
+            Launcher.in(at("site")).run(0, "takeover", ".", "--to", second);
             book("two", "type=jdbc", "url=" + second);
             assertThatThrownBy(() -> book("no", "type=jdbc", "url=" + second, "shared=on", "name=shared"))
                     .hasMessageContaining("several processes");

@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.store.Verification;
+import dev.reknit.sites.Launcher;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What holds on each kind of site. The default build takes a sample of the moments, {@code -Pslow} all. */
 @Timeout(300)
@@ -53,6 +57,20 @@ abstract class SiteContract {
         site.delete("one");
         site.delete("one");
         assertThat(site.list()).isEmpty();
+    }
+
+    @Test
+    void launcherOfTheDistribution_fetchesTheStore(@TempDir Path folder) throws Exception {
+        try (FirstPlace first = new FirstPlace(site)) {
+            String typed = site.toString()
+                    .replace("s3:", "S3:")
+                    .replace("sftp:", "SFTP:")
+                    .replace("=/", "=file:///");
+            Launcher.in(folder).run(0, "standby", typed, "--to", "second", "--once");
+            assertThat(Verification.of(new ReadOnlyFolder(folder.resolve("second")))
+                            .last())
+                    .isEqualTo(first.counted);
+        }
     }
 
     @Test

@@ -1,0 +1,50 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+    <id>reknit</id>
+    <baseDirectory>reknit</baseDirectory>
+    <files>
+        <file>
+            <source>src/bin/reknit</source>
+            <outputDirectory>bin</outputDirectory>
+            <fileMode>0755</fileMode>
+            <lineEnding>unix</lineEnding>
+        </file>
+        <file>
+            <source>src/bin/reknit.cmd</source>
+            <outputDirectory>bin</outputDirectory>
+            <lineEnding>dos</lineEnding>
+        </file>
+        <file>
+            <source>../LICENSE</source>
+        </file>
+    </files>
+    <dependencySets>
+        <dependencySet>
+            <useProjectArtifact>false</useProjectArtifact>
+            <includes>
+                <include>dev.reknit:reknit-cli</include>
+            </includes>
+            <outputDirectory>lib</outputDirectory>
+            <outputFileNameMapping>reknit.jar</outputFileNameMapping>
+        </dependencySet>
+        <!-- Not in lib: the agent has a second copy of the runtime. -->
+        <dependencySet>
+            <useProjectArtifact>false</useProjectArtifact>
+            <includes>
+                <include>dev.reknit:reknit-agent</include>
+            </includes>
+            <outputDirectory>agent</outputDirectory>
+            <outputFileNameMapping>reknit-agent.jar</outputFileNameMapping>
+        </dependencySet>
+        <!-- Libraries stay separate jars, with their signatures and licenses. -->
+        <dependencySet>
+            <useProjectArtifact>false</useProjectArtifact>
+            <excludes>
+                <exclude>dev.reknit:reknit-cli</exclude>
+                <exclude>dev.reknit:reknit-agent</exclude>
+                <exclude>org.slf4j:slf4j-api</exclude>
+            </excludes>
+            <outputDirectory>lib</outputDirectory>
+        </dependencySet>
+    </dependencySets>
+</assembly>
