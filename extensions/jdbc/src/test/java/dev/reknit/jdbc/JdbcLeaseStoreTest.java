@@ -181,7 +181,7 @@ class JdbcLeaseStoreTest {
             environment.configuration().set("reknit.locks.type", "jdbc");
             assertThatThrownBy(() -> REPORT.run(() -> {}))
                     .isInstanceOf(LockedException.class)
-                    .hasMessageContaining("there are no locks: reknit.locks.url = : allowed: where the database is");
+                    .hasMessageContainingAll("reknit.locks.url", "jdbc:postgresql:");
         }
     }
 }
