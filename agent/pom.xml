@@ -192,6 +192,7 @@
                 <configuration>
                     <!-- Tests see the module's classes as they were compiled; the JVMs that they start, the jar. -->
                     <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+                    <argLine>${test.jvm.options}</argLine>
                     <systemPropertyVariables>
                         <reknit.slow>${reknit.slow}</reknit.slow>
                         <reknit.agent.jar>${project.build.directory}/reknit-agent.jar</reknit.agent.jar>

@@ -8,6 +8,7 @@
     <packaging>pom</packaging>
 
     <properties>
+        <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     </properties>

@@ -104,6 +104,9 @@ final class Program {
     Running start() throws IOException {
         List<String> command = new ArrayList<>();
         command.add(java.toString());
+        if (!Boolean.getBoolean("reknit.slow")) {
+            command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        }
         command.addAll(options);
         command.addAll(main);
         command.addAll(arguments);

@@ -9,9 +9,9 @@ public final class DurableSuite implements Runnable {
 
     @Override
     public void run() {
-        CrashSuite.Report unused = CrashSuite.of(DurableScenario::new)
-                .seeds(0, 2)
-                .secondCrashes(1_000)
-                .run();
+        CrashSuite suite = CrashSuite.of(DurableScenario::new).seeds(0, 2).secondCrashes(1_000);
+        // A sparse pass first: it reaches the late operations, where most defects show, much sooner.
+        CrashSuite.Report unused = suite.operations(17).run();
+        unused = suite.operations(1).run();
     }
 }

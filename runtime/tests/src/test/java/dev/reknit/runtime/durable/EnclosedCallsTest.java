@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("JavaUtilDate") // It is copied.
 class EnclosedCallsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
-    private static final int HISTORIES = 400;
+    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 400 : 40;
     private static final int KINDS = 8;
 
     /** Too many to be compared by each call. */

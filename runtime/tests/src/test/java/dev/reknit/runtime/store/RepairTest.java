@@ -181,7 +181,7 @@ class RepairTest {
     @Test
     void repair_crashedAtEachOperation_comesToItsEndTheNextTime() throws Exception {
         for (long damaged : new long[] {1, 8, 29}) {
-            for (int snapshot : new int[] {0, 20, RECORDS}) {
+            for (int snapshot : SLOW ? new int[] {0, 20, RECORDS} : new int[] {damaged == 1 ? 0 : 20}) {
                 Map<String, byte[]> files = damaged(damaged, snapshot);
                 CrashSuite.Report report = CrashSuite.of(() -> new Repaired(files, damaged, snapshot))
                         .seeds(damaged + snapshot, SLOW ? 6 : 2)
