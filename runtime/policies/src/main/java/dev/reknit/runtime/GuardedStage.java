@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * from outside completes that attempt, since the method's own code may wait for just that;
  * once it is done, nothing further is begun. Attempts go on in the environment that the call was
  * made in, with its context and deadline.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GuardedStage extends DependentStage<Object> {
     private final Environment environment;
@@ -25,6 +27,16 @@ public final class GuardedStage extends DependentStage<Object> {
     /** Creates the stage of a call. */
     public GuardedStage(CapturedContext carried) {
         this(carried, () -> {});
+    }
+
+    /**
+     * Creates the stage of a call in the context of the current thread.
+     *
+     * @deprecated Use {@link #GuardedStage(CapturedContext)}.
+     */
+    @Deprecated
+    public GuardedStage(Environment environment) {
+        this(CapturedContext.of(environment, GuardedStage.class));
     }
 
     /**

@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /**
  * Reads the format of {@link java.util.Properties#load(java.io.Reader)}, as {@link Texts} finds out its encoding, and keeps the line of
  * each key, which that does not tell.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class PropertiesFile {
     private final String name;
@@ -36,6 +38,16 @@ public final class PropertiesFile {
             file.logicalLine();
         }
         return file;
+    }
+
+    /**
+     * Returns the settings of a file.
+     *
+     * @deprecated Use {@link #read}.
+     */
+    @Deprecated
+    public static List<Setting> parse(String name, byte[] content) throws IOException {
+        return read(name, content).settings();
     }
 
     /** Its settings in their order, each with {@code name:line} as its origin. */

@@ -7,6 +7,8 @@ package dev.reknit.runtime.context;
  * several threads.
  *
  * <p>What a carrier throws is reported once, on standard error, and does not reach the application.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface ContextCarrier {
     /** Takes what the current thread has. */

@@ -119,7 +119,7 @@ public final class Contexts {
 
     private static List<ContextCarrier> find(ClassLoader loader, @Nullable ClassLoader home) {
         List<ContextCarrier> found = new ArrayList<>();
-        MdcCarrier.of(loader).or(() -> MdcCarrier.of(home)).ifPresent(found::add);
+        ReflectiveMdcCarrier.of(loader).or(() -> ReflectiveMdcCarrier.of(home)).ifPresent(found::add);
         addServices(home, found);
         if (loader != home) {
             addServices(loader, found);

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Methods that take the monitor of their object around all that they do take it before this lock, so callers that have it already are never in the
  * way of a call that is half done.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class InstanceLock extends ReentrantLock {
     private static final long serialVersionUID = 1;
@@ -91,6 +93,26 @@ public final class InstanceLock extends ReentrantLock {
     /** Has somebody told of changes, in place of who was; null for nobody. To be called with the lock held. */
     public void listener(@Nullable CommitListener listener) {
         changes = listener;
+    }
+
+    /**
+     * Returns the listener that {@link #tell} has set, or null.
+     *
+     * @deprecated Use {@link #listener()}.
+     */
+    @Deprecated
+    public @Nullable Changes changes() {
+        return changes instanceof Changes listener ? listener : null;
+    }
+
+    /**
+     * Replaces the listener.
+     *
+     * @deprecated Use {@link #listener(CommitListener)}.
+     */
+    @Deprecated
+    public void tell(@Nullable Changes listener) {
+        listener(listener);
     }
 
     /** A scope on the object keeps its changes; tells so, unless it is within another one on the object. */
