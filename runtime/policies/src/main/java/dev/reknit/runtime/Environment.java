@@ -11,6 +11,7 @@ import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.Slf4jListener;
+import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.metrics.Metrics;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler;
@@ -34,9 +35,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runtime takes from outside: time, chance, configuration and listeners. A program has one, the {@linkplain
- * #system() system's}; a test binds another to its own threads, so that tests may run in parallel.
- * Safe for use by several threads.
+ * The clock, scheduler, randomness, configuration and listeners that the runtime uses. An application has one
+ * environment and reaches it through {@link Reknit}. A test binds its own to its threads, so that tests can run in
+ * parallel. Thread-safe.
  */
 public final class Environment {
     private static final Environment SYSTEM =
@@ -176,6 +177,7 @@ public final class Environment {
      * locks open.
      *
      * @throws IllegalStateException if another environment stands in
+     * @hidden Internal; not part of the API.
      */
     public Binding standIn() {
         if (!STAND_IN.compareAndSet(null, this)) {
@@ -205,13 +207,21 @@ public final class Environment {
         return scheduler;
     }
 
-    /** The watch over calls that are to end by some time. */
+    /**
+     * The watch over calls that are to end by some time.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public Watch watch() {
         Watch known = watch;
         return known != null ? known : makeWatch();
     }
 
-    /** How many attempts run, or are about to, on threads of the runtime's own; abandoned ones among them. */
+    /**
+     * How many attempts run, or are about to, on threads of the runtime's own; abandoned ones among them.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public int attemptsOnOwnThreads() {
         return strayAttempts.get();
     }
@@ -259,13 +269,31 @@ public final class Environment {
      * What a part of the runtime keeps for this environment.
      *
      * @param make makes it when it is first asked for; must not ask for another part
+     * @hidden Internal; not part of the API.
      */
     public <T> T part(Class<T> type, Function<Environment, T> make) {
-        Environment home = STAND_IN.get() == this ? SYSTEM : this;
+        Environment home = ownerOfParts();
         return type.cast(home.parts.computeIfAbsent(type, each -> make.apply(home)));
     }
 
-    /** As {@link #part}, but null if it was not asked for yet. */
+    private Environment ownerOfParts() {
+        return STAND_IN.get() == this ? SYSTEM : this;
+    }
+
+    /** Closes the parts that are {@link ClosedOnShutdown}. */
+    void closeParts() {
+        for (Object each : ownerOfParts().parts.values()) {
+            if (each instanceof ClosedOnShutdown part) {
+                part.close();
+            }
+        }
+    }
+
+    /**
+     * As {@link #part}, but null if it was not asked for yet.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public <T> @Nullable T existingPart(Class<T> type) {
         return type.cast(parts.get(type));
     }
@@ -313,7 +341,11 @@ public final class Environment {
         brokenListeners.accept(listener, failure);
     }
 
-    /** Adds a listener to plans. Those that are in effect are {@link States#methods}. */
+    /**
+     * Adds a listener to plans. Those that are in effect are {@link States#methods}.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void onPlans(PlanListener listener) {
         planListeners.add(listener);
     }
@@ -338,6 +370,7 @@ public final class Environment {
      * Something has come that can be looked at, and has no plan.
      *
      * @param owner a class of the program that it belongs to
+     * @hidden Internal; not part of the API.
      */
     public void shown(Class<?> owner) {
         stateListeners.forEach(Runnable::run);
@@ -346,7 +379,11 @@ public final class Environment {
         }
     }
 
-    /** Has something done whenever there is more to look at that has no plan. */
+    /**
+     * Has something done whenever there is more to look at that has no plan.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void onStates(Runnable task) {
         stateListeners.add(task);
     }
@@ -368,6 +405,8 @@ public final class Environment {
     /**
      * Makes new plans for the methods that have been called here. Calls that are going on keep the plan they began with.
      * Where a plan cannot be made, which is told as an event, the method keeps the one it has.
+     *
+     * @hidden Internal; not part of the API.
      */
     public void replan() {
         replan(method -> true);
@@ -381,7 +420,11 @@ public final class Environment {
         }
     }
 
-    /** Puts faults into attempts from now on, in place of those before; calls that are going on have none. */
+    /**
+     * Puts faults into attempts from now on, in place of those before; calls that are going on have none.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void inject(FaultInjection injection) {
         faults = injection;
         replan();
@@ -392,7 +435,11 @@ public final class Environment {
         instances = source;
     }
 
-    /** Where they are looked for. */
+    /**
+     * Where they are looked for.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static InstanceSource instances() {
         return instances;
     }

@@ -296,6 +296,8 @@ class ArchitectureTest {
         arrows.forEach((from, to) -> noClasses()
                 .that()
                 .resideInAPackage(runtime(from))
+                .and()
+                .doNotHaveFullyQualifiedName(RUNTIME + "Reknit")
                 .should()
                 .dependOnClassesThat(DescribedPredicate.describe(
                         "are in packages of the runtime other than " + to,
@@ -304,6 +306,18 @@ class ArchitectureTest {
                                 && !each.getPackageName().equals(runtime("internal"))
                                 && !to.contains(inRuntime(each.getPackageName()))))
                 .check(HOUSE));
+    }
+
+    /** The entry class uses packages above its own, so using it within the runtime would close a cycle. */
+    @Test
+    void entryClass_isNotUsedByTheRuntime() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.reknit.runtime..")
+                .should()
+                .accessClassesThat()
+                .haveFullyQualifiedName(RUNTIME + "Reknit")
+                .check(HOUSE);
     }
 
     private static String inRuntime(String name) {

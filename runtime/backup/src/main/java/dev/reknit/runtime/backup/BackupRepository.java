@@ -80,6 +80,15 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
+     * Opens the unencrypted repository in a folder, and creates the folder if necessary.
+     *
+     * @throws StoreException if the folder is in use or not writable
+     */
+    public static BackupRepository open(Path folder) {
+        return open(DiskFolder.open(folder), null);
+    }
+
+    /**
      * Opens a repository, which may be an empty folder.
      *
      * @param folder belongs to the repository, which closes it
@@ -371,6 +380,16 @@ public final class BackupRepository implements AutoCloseable {
         public void close() throws IOException {
             packs.close();
         }
+    }
+
+    /**
+     * Restores a whole backup into a new or empty target, and verifies every byte.
+     *
+     * @return the number and size of the files
+     * @throws StoreException if the target contains other files, or the backup is damaged
+     */
+    public BackupProgress restore(Backup backup, Path target) {
+        return restore(backup, "", target, false, progress -> {});
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.internal.ClosedOnShutdown;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * docs/configuration.md}), unless one was bound to the name; what is configured later has no effect on it. Those of the program are there
  * until its process is gone. Safe for use by several threads.
  */
-public final class Stores implements AutoCloseable {
+public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** The name of the store that is used where none is named. */
     public static final String DEFAULT = "default";
 
@@ -34,6 +35,7 @@ public final class Stores implements AutoCloseable {
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
     private boolean hooked;
+    private volatile boolean closedAtEnd;
 
     private Stores(Environment environment) {
         this.environment = environment;
@@ -315,6 +317,27 @@ public final class Stores implements AutoCloseable {
             attempt("a task at the end of the program", each);
         }
         open().forEach((name, store) -> attempt("ending store " + name, store::end));
+    }
+
+    /**
+     * Closes all stores because the application ends.
+     *
+     * @deprecated Use {@link dev.reknit.runtime.Reknit#shutdown()}.
+     */
+    @Deprecated
+    public void closeAtEnd() {
+        closedAtEnd = true;
+        close();
+    }
+
+    /**
+     * Returns whether {@link #closeAtEnd()} was called.
+     *
+     * @deprecated Stores stay open while the JVM shuts down.
+     */
+    @Deprecated
+    public boolean isAtEnd() {
+        return closedAtEnd;
     }
 
     private synchronized List<Runnable> tasks(List<Runnable> asked) {

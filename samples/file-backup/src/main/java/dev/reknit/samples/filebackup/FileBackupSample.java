@@ -4,7 +4,6 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupKind;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.store.DiskFolder;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -48,7 +47,7 @@ public final class FileBackupSample {
      */
     static boolean run(Path above, PrintStream out) throws IOException {
         FileBackupSample sample = new FileBackupSample(above, out);
-        try (BackupRepository backups = BackupRepository.open(DiskFolder.open(above.resolve("backups")), null)) {
+        try (BackupRepository backups = BackupRepository.open(above.resolve("backups"))) {
             sample.backUp(backups);
             return sample.restore(backups);
         }
@@ -84,7 +83,7 @@ public final class FileBackupSample {
         // There is no plain copy of a folder that changes; the restore checks each piece by its hash.
         for (Backup each : backups.backups()) {
             if (!moments.containsValue(each)) {
-                isAll &= backups.restore(each, "", above.resolve("hot-" + each.number()), false, progress -> {})
+                isAll &= backups.restore(each, above.resolve("hot-" + each.number()))
                                 .bytes()
                         == each.bytes();
             }
