@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * all attempts of a call.
  *
  * <p>There is one instance, which AspectJ gets by {@link #aspectOf}. It has no state.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 @Aspect
 @DeclarePrecedence("*, dev.reknit.aspectj.ReknitAspect")

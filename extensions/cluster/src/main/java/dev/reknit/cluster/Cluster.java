@@ -118,11 +118,13 @@ public final class Cluster implements ClusterMXBean, Managed {
         }
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public String beanType() {
         return "Cluster";
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public Class<?> beanInterface() {
         return ClusterMXBean.class;

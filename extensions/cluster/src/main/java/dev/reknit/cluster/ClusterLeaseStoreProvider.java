@@ -12,7 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Has {@code @Locked} and {@code @LeaderOnly} decided by the members of a store: {@code reknit.locks.type = cluster}. */
+/**
+ * Has {@code @Locked} and {@code @LeaderOnly} decided by the members of a store: {@code reknit.locks.type = cluster}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ClusterLeaseStoreProvider implements LeaseStoreProvider {
     private static final String STORE = "store";
     private static final String LEASE = "lease";

@@ -9,7 +9,11 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Opens stores that several machines have, as {@code docs/replication.md} says. With one member, that is a folder. */
+/**
+ * Opens stores that several machines have, as {@code docs/replication.md} says. With one member, that is a folder.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ClusterStoreProvider implements StoreProvider {
     static final String TYPE = "cluster";
 

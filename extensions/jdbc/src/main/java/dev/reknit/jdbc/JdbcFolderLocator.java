@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** Finds stores by the url of their database, and their names behind {@code #}. */
+/**
+ * Finds stores by the url of their database, and their names behind {@code #}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class JdbcFolderLocator implements FolderLocator {
     private static final String DEFAULT = "default";
 

@@ -12,7 +12,11 @@ import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps locks and leaders in a database, as {@code docs/locks.md} says. */
+/**
+ * Keeps locks and leaders in a database, as {@code docs/locks.md} says.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class JdbcLeaseStoreProvider implements LeaseStoreProvider {
     private static final String URL = "url";
     private static final String USER = "user";

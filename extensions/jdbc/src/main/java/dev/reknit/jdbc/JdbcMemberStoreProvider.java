@@ -7,7 +7,11 @@ import java.sql.Driver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lets databases be members of a quorum. */
+/**
+ * Lets databases be members of a quorum.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class JdbcMemberStoreProvider implements MemberStoreProvider {
     /** For {@link java.util.ServiceLoader}. */
     public JdbcMemberStoreProvider() {}

@@ -14,7 +14,11 @@ import java.util.Properties;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Opens stores in databases, as {@code docs/database.md} says. */
+/**
+ * Opens stores in databases, as {@code docs/database.md} says.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class JdbcStoreProvider implements StoreProvider {
     private static final String URL = "url";
     private static final String USER = "user";

@@ -4,7 +4,11 @@ import dev.reknit.runtime.context.ContextCarrier;
 import io.micrometer.context.ContextSnapshot;
 import io.micrometer.context.ContextSnapshotFactory;
 
-/** Carries what is registered for Micrometer's context propagation, such as the current observation. */
+/**
+ * Carries what is registered for Micrometer's context propagation, such as the current observation.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class SnapshotCarrier implements ContextCarrier {
     private final ContextSnapshotFactory snapshots =
             ContextSnapshotFactory.builder().build();

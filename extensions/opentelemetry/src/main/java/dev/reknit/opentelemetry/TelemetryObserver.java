@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Begins by itself where the program has a global OpenTelemetry, unless the system property {@code reknit/telemetry} is
  * {@code false}. It gives way to what the program starts, before or later, so that nothing is told twice.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class TelemetryObserver implements Observer {
     @Override

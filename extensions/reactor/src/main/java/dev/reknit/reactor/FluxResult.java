@@ -12,6 +12,8 @@ import reactor.util.context.Context;
 /**
  * Has each subscription to a {@link Flux} guarded until its first element is there. What was handed on cannot be taken back, so from then on
  * the subscriber has the stream as it is, with its failures. Permits and locks are kept until it ends.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class FluxResult implements DeferredResult<Flux<Object>> {
     @Override

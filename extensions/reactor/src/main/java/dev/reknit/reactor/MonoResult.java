@@ -7,6 +7,8 @@ import reactor.util.context.Context;
 /**
  * Has each subscription to a {@link Mono} guarded: an attempt calls the method and subscribes to what it returns. Cancelling the
  * subscription cancels the attempt that is going on.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class MonoResult implements DeferredResult<Mono<Object>> {
     @Override

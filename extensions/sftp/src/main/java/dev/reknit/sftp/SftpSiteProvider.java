@@ -5,7 +5,11 @@ import dev.reknit.runtime.shipping.SiteAddress;
 import dev.reknit.runtime.shipping.SiteProvider;
 import java.util.List;
 
-/** Opens sites whose addresses begin with {@code sftp://}, as {@code docs/disaster-recovery.md} says. */
+/**
+ * Opens sites whose addresses begin with {@code sftp://}, as {@code docs/disaster-recovery.md} says.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class SftpSiteProvider implements SiteProvider {
     /** For {@link java.util.ServiceLoader}. */
     public SftpSiteProvider() {}

@@ -23,6 +23,8 @@ import org.springframework.context.SmartLifecycle;
  *
  * <p>The runtime is one for the process. Of several contexts, the one that started last counts; when that is closed, the
  * one before it. Spring's tests start a cached context again when they return to it.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ReknitApplication
         implements BeanFactoryPostProcessor,

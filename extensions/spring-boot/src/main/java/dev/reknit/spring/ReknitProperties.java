@@ -15,6 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param weaving what is looked at when the application starts
  * @param health what makes the application {@code DOWN}
  * @param transactions which transactions guarded methods have
+ * @hidden Internal; not part of the API.
  */
 @ConfigurationProperties("reknit")
 public record ReknitProperties(

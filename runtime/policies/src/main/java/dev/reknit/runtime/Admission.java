@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  * code asks it directly, without a {@link Run}, so it allocates nothing; everything else that becomes of a call is
  * the business of the policy's {@link Layer}, which is handed the ticket. Shared by all calls, so safe for use by
  * several threads.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Admission {
     /** The ticket of a call that has not come to this policy. */

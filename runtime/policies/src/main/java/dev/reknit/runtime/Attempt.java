@@ -2,7 +2,11 @@ package dev.reknit.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a guarded call runs for each of its attempts. */
+/**
+ * What a guarded call runs for each of its attempts.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 @FunctionalInterface
 public interface Attempt {
     /**

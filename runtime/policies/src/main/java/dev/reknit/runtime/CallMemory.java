@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * here that it is the same call, which must not be made twice. Whoever calls the method anew finds nothing.
  *
  * <p>The first attempt is made before there is a {@link Run}, which therefore takes what that has left with its thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class CallMemory {
     private static final ThreadLocal<@Nullable CallMemory> LEFT = new ThreadLocal<>();

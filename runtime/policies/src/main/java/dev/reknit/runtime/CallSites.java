@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 /**
  * Gives a class that was woven after it was loaded what other woven classes hold in fields: the
  * constant of a call site. All call sites of a method have the same one, and so has a {@link MethodGuard} of it.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class CallSites {
     private static final ClassValue<Map<String, Object>> CONSTANTS = new ClassValue<>() {

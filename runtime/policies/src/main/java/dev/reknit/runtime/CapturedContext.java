@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a call takes along to other threads: its environment, its deadline, what {@linkplain
  * dev.reknit.runtime.context.ContextCarrier carriers} carry, and the context class loader. Immutable.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public final class CapturedContext {
     private final Environment environment;

@@ -75,7 +75,11 @@ public final class Deadline {
                 : new Deadline(environment, environment.clock().nanoTime() + Math.min(nanos, Watch.LONGEST));
     }
 
-    /** That of a call which this thread is within, by its ticket of the environment's {@link Watch}. */
+    /**
+     * That of a call which this thread is within, by its ticket of the environment's {@link Watch}.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static Deadline ofCall(Environment environment, long ticket) {
         return new Deadline(environment, environment.watch().endNanos(ticket));
     }
@@ -85,7 +89,11 @@ public final class Deadline {
         return other.leftNanos() < leftNanos() ? other : this;
     }
 
-    /** The time left, in nanoseconds, 0 or more; {@link Watch#NEVER} if this is no deadline. */
+    /**
+     * The time left, in nanoseconds, 0 or more; {@link Watch#NEVER} if this is no deadline.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public long leftNanos() {
         return environment == null
                 ? Watch.NEVER

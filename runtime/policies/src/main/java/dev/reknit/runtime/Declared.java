@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>In each place an annotation may be {@linkplain MetaAnnotations carried} by another. Immutable.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Declared {
     private static final String OURS = Key.class.getPackageName();

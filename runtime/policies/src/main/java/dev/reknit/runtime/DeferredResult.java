@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * @param <T> the type, which methods declare as their result; one that has type parameters
+ * @apiNote SPI, for authors of extensions.
  */
 public interface DeferredResult<T> {
     /** The type, without type arguments. */

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An attempt on a thread of its own, complete when that has ended. It has what is {@link CapturedContext} from its
  * caller.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public final class DetachedAttempt extends CompletableFuture<@Nullable Object> implements Runnable {
     private final Environment environment;

@@ -6,6 +6,8 @@ import dev.reknit.runtime.metrics.Sampling;
  * Sends a call round the short way in: thrown by an {@link Admission}, caught by woven code, never seen by an
  * application. The call then goes through the {@link Layer}s before its first attempt, too. That is the way of calls that
  * are timed.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Detour extends RuntimeException {
     /** For a call that an admission cannot decide on. It has no stack trace, so that throwing it costs a jump. */

@@ -2,7 +2,11 @@ package dev.reknit.runtime;
 
 import java.util.List;
 
-/** Which failures a policy is for: those of one list, unless they are of another. Immutable. */
+/**
+ * Which failures a policy is for: those of one list, unless they are of another. Immutable.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class FailureMatcher {
     private static final int LONGEST_CHAIN = 20;
 

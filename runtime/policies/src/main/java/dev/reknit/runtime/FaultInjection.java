@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Faults are the innermost policy of a plan, whose {@link Admission} sends each call by the {@link Detour}. So
  * no code of a program asks whether it is being tested.
+ *
+ * @hidden Internal; not part of the API.
  */
 @FunctionalInterface
 public interface FaultInjection {

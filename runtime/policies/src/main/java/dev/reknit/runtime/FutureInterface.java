@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An interface of a library that is a future by another name, such as Guava's {@code ListenableFuture}. The caller gets an object
  * of that interface, which a {@link CompletableFuture} answers for.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class FutureInterface implements DeferredResult<Object> {
     /** What such interfaces add to a future: a task that an executor is to run when it is done. */

@@ -15,6 +15,8 @@ import java.util.List;
  * Hibernate, Mockito and Byte Buddy, and the endings of Quarkus and Micronaut. So a class that somebody names like that is
  * taken for one, too; the weaver warns where it has annotations. Scala's anonymous classes ({@code
  * Foo$$anon$1}) are written by people.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GeneratedClasses {
     private static final List<String> MARKS = List.of("$HibernateProxy$", "$MockitoMock$", "$ByteBuddy$");

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * for those whose attempt gave that stage or one made from it, that learn of the failure while the stage is being completed, or that have
  * waited for it, who find it wrapped. There is a fixed number of places, since hardly any time passes until a call further out asks; if a
  * failure loses its place to another, that call retries. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GivenUp {
     private static final int PLACES = 256;

@@ -11,12 +11,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a plan is made for: a {@linkplain GuardedMethod woven method}, or {@linkplain GuardedLambda what a Guard is
  * given to call}. Annotations name methods of the application; this finds what they mean. Immutable.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public sealed interface Guarded permits GuardedMethod, GuardedLambda {
     /** The method that is called; for a guard, a static one that takes the key and the lambda. */
     Method method();
 
-    /** What keys of the configuration call it, when it is called on objects of a class. */
+    /**
+     * What keys of the configuration call it, when it is called on objects of a class.
+     *
+     * @hidden Internal; not part of the API.
+     */
     Target configuredAs(@Nullable Class<?> type);
 
     /** What messages call an attempt of it. */

@@ -10,6 +10,8 @@ import java.lang.annotation.Target;
  * beside the annotations of those policies that the guarded method does not bear itself: that of its class, of an interface, or
  * one that another annotation carries. So the runtime need not find out once more what holds for the method. Written by the
  * weaver only.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows objects of classes that annotations name, such as the handler of a fallback: a framework that has them as beans. See
  * {@link Environment#instancesFrom}.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 @FunctionalInterface
 public interface InstanceSource {

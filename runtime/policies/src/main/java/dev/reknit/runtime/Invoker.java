@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls a method of an application's class, whatever its visibility. What the method throws is
  * thrown as the same object.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 @FunctionalInterface
 public interface Invoker {

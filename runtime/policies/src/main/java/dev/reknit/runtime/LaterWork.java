@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Results that do their work after the method has returned. The weaver knows them by the declared type; this looks at what is
  * returned where that is said nowhere. Of each gate, the first kinds of results are looked at, so that later calls pay for one
  * comparison at most.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class LaterWork {
     /** Types that give one element after the other, by their internal names; subtypes are of their kind. */

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  * A policy's part in one call. Attempts pass it inward ({@link #before}) and outward with their
  * outcome ({@link #after}); what it decides is the same whether the caller waits or a stage does. It
  * is used by one thread at a time, though not always by the same.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Layer {
     /** A decision of {@link #after}: the outcome goes on outward. */

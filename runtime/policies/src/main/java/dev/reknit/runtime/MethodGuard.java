@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An aspect has the call as an object, so the class needs no gate. To call the method's code by the name that
  * AspectJ gives it would rely on an accident of its compiler. To enter the method again with a mark on the thread
  * would cost every call something.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class MethodGuard {
     private final Class<?> owner;

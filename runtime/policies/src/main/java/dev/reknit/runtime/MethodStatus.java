@@ -9,6 +9,8 @@ import java.util.List;
 /**
  * A method as called on objects of a class: what guards it now, and its numbers. Kept with the class, so whoever looks
  * on from outside must not hold it. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class MethodStatus {
     private final Class<?> bean;

@@ -4,6 +4,8 @@ package dev.reknit.runtime;
  * Looks on at the program from outside: a management interface, an exporter of numbers. Found by {@link
  * java.util.ServiceLoader} and begun on a thread of its own, half a second after the first plan was made, so that the
  * start of the program does not wait for it. What it throws is reported and otherwise ignored.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 @FunctionalInterface
 public interface Observer {

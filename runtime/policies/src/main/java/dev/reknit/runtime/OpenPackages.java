@@ -5,6 +5,8 @@ import java.util.List;
 /**
  * An application opens its packages to one of Reknit's modules; the classes that look into its objects are in several. So what
  * is open to one of them is opened to all.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class OpenPackages {
     /** The module that brings the others. */

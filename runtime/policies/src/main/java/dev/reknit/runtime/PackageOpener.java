@@ -3,6 +3,8 @@ package dev.reknit.runtime;
 /**
  * Opens packages of an application to a module of Reknit's. Only a module to which a package is open can pass that on, so each
  * of Reknit's modules has an opener of its own, as a service for {@link OpenPackages}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface PackageOpener {
     /**

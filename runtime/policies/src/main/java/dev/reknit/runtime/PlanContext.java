@@ -10,6 +10,7 @@ import java.util.function.Supplier;
  * @param method the guarded method, or the like
  * @param bean the class of the objects it is called on, classes made by containers left out; the method's own
  *     class if it is static
+ * @apiNote SPI, for authors of extensions.
  */
 public record PlanContext(Guarded method, Class<?> bean, Environment environment) {
     /**
@@ -26,7 +27,11 @@ public record PlanContext(Guarded method, Class<?> bean, Environment environment
         return environment.states().of(bean, "*", type, make);
     }
 
-    /** The numbers of this method on this class; the same ever after. */
+    /**
+     * The numbers of this method on this class; the same ever after.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public MeterSet meters() {
         return status().meters();
     }

@@ -1,6 +1,10 @@
 package dev.reknit.runtime;
 
-/** Passes on what is open to the module {@code dev.reknit.policies}. */
+/**
+ * Passes on what is open to the module {@code dev.reknit.policies}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class PoliciesOpener implements PackageOpener {
     /** For {@link java.util.ServiceLoader}. */
     public PoliciesOpener() {}

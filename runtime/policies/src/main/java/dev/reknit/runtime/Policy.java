@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One policy of a method: what it does is decided by the {@link Layer} that it lays around each call. A policy is built
  * once per plan and shared by all calls, so it must be safe for use by several threads.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Policy {
     /** The simple name of its annotation, as messages show it. */
@@ -31,6 +33,8 @@ public interface Policy {
     /**
      * The counters that count a call whose first attempt has succeeded and that no {@link Layer} of this policy was asked
      * about. Such calls are counted once for all policies of a plan.
+     *
+     * @hidden Internal; not part of the API.
      */
     default List<Counter> successes() {
         return List.of();

@@ -7,6 +7,7 @@ import java.lang.annotation.Annotation;
  * extension may bring policies of its own.
  *
  * @param <A> the annotation
+ * @apiNote SPI, for authors of extensions.
  */
 public interface PolicyFactory<A extends Annotation> {
     /** The annotation that this factory serves. */

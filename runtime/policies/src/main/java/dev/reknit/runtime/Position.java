@@ -3,6 +3,8 @@ package dev.reknit.runtime;
 /**
  * The order in which policies surround a call, outermost first. State policies ({@code Atomic},
  * {@code Checkpointed}, {@code Journaled}) come inside all of these, around each attempt.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public enum Position {
     /** Does nothing where another program leads. */

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * One call that needs more than to be let in and out, as its {@link Layer}s see it: what was called, and its outcome so
  * far. {@link CallDriver} drives it for a caller that waits, {@link StageDriver} for a stage. Used by one thread at a
  * time.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public final class Run {
     private final Way way;
@@ -99,7 +101,11 @@ public final class Run {
         this.memory = new CallMemory(self, method.method());
     }
 
-    /** What the attempts have in common. */
+    /**
+     * What the attempts have in common.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public CallMemory memory() {
         return memory;
     }
@@ -358,6 +364,7 @@ public final class Run {
      * Makes the attempt that is going on a second time, beside it.
      *
      * @return what it returned: of an asynchronous method, a stage
+     * @hidden Internal; not part of the API.
      */
     public @Nullable Object again() throws Throwable {
         Invoker plain = alternate == null ? this::body : alternate;

@@ -5,7 +5,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What has to be minded about stages of whatever library. */
+/**
+ * What has to be minded about stages of whatever library.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Stages {
     private Stages() {}
 

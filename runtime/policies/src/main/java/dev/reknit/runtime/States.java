@@ -14,6 +14,8 @@ import java.util.function.Supplier;
 /**
  * The state of policies that outlives a plan: breakers, permits, windows. State of a method is kept {@linkplain PerClass
  * for its class}; named state stays. Safe for use by several threads.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public final class States {
     /** No class has so many guards on purpose. */
@@ -92,7 +94,11 @@ public final class States {
         return made;
     }
 
-    /** All methods that have had a plan. */
+    /**
+     * All methods that have had a plan.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public List<MethodStatus> methods() {
         List<MethodStatus> found = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {
@@ -131,7 +137,11 @@ public final class States {
         return found;
     }
 
-    /** All states that have given something out which has not come back. */
+    /**
+     * All states that have given something out which has not come back.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public List<Entry<Leasing>> leasing() {
         List<Entry<Leasing>> found = new ArrayList<>();
         for (Entry<?> each : all(Object.class)) {

@@ -1,6 +1,10 @@
 package dev.reknit.runtime;
 
-/** Attaches failures to a failure, within bounds: exceptions may be shared and live long. */
+/**
+ * Attaches failures to a failure, within bounds: exceptions may be shared and live long.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Suppressed {
     /** How many suppressed exceptions a failure may have before no more are attached to it. */
     public static final int LIMIT = 8;

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Where the spans of guarded calls go: a library for traces, as {@link Environment#trace} takes it. A call has a span,
  * and in it one for each attempt. Spans are made after the fact, with the times at which they began, so that a call that
  * succeeds at once needs none. What is thrown here is reported, and does not reach the call.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Tracing {
     /** Which calls have spans. */

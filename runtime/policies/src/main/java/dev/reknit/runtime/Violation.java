@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
  * @param attribute its name
  * @param found the value found, with its unit where that matters
  * @param allowed the values allowed, in words
+ * @apiNote SPI, for authors of extensions.
  */
 public record Violation(String attribute, String found, String allowed) {
     /**

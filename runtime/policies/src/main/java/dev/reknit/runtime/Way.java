@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The way that calls of a method take which are made on objects of one class: its plan, and what each call passes on
  * its way in, laid out for woven code. Immutable; a changed configuration makes new ways, and a call that has begun
  * keeps the one it took.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class Way {
     /** How many policies of a method woven code can ask; where a plan has more, every call takes the detour. */

@@ -8,6 +8,8 @@ import java.lang.annotation.Target;
 /**
  * Marks a woven class, so that it is not woven again. Written by the weaver only; it is in the class
  * file, and not seen by reflection.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)

@@ -14,7 +14,11 @@ import dev.reknit.runtime.internal.Redaction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The service that has files put back when a method fails. */
+/**
+ * The service that has files put back when a method fails.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class BackedUpFactory implements PolicyFactory<BackedUp> {
     /** For the runtime, which finds it by its name. */
     public BackedUpFactory() {}

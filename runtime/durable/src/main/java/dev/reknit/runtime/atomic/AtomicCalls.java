@@ -9,7 +9,11 @@ import dev.reknit.runtime.view.AtomicView;
 import dev.reknit.runtime.view.Viewed;
 import java.util.List;
 
-/** The calls of an atomic method in an environment, to look at. Safe for use by several threads. */
+/**
+ * The calls of an atomic method in an environment, to look at. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class AtomicCalls implements Managed, AtomicMXBean, Viewed {
     private final Environment environment;
     private final AtomicMeters meters;

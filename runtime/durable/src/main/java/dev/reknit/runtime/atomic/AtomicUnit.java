@@ -62,6 +62,7 @@ public final class AtomicUnit extends HeldLocks {
      * @param site the method
      * @param meters of the method
      * @param objects finds at the end which objects were changed, and has what saves them {@link #join}
+     * @hidden Internal; not part of the API.
      */
     public AtomicUnit(Site site, AtomicMeters meters, BiConsumer<AtomicUnit, UndoLog> objects) {
         this.site = site;
@@ -94,6 +95,7 @@ public final class AtomicUnit extends HeldLocks {
      * Has a transaction decide, unless it does already.
      *
      * @throws RefusedCallException if another one does
+     * @hidden Internal; not part of the API.
      */
     public void decidedBy(OuterTransaction transaction) {
         if (outer != null && outer != transaction) {
@@ -103,7 +105,11 @@ public final class AtomicUnit extends HeldLocks {
         outer = transaction;
     }
 
-    /** The transaction that decides; null if there is none. */
+    /**
+     * The transaction that decides; null if there is none.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public @Nullable OuterTransaction outer() {
         return outer;
     }
@@ -112,6 +118,7 @@ public final class AtomicUnit extends HeldLocks {
      * An atomic method begins.
      *
      * @throws RefusedCallException if one has failed within the transaction, and left half of what it does there
+     * @hidden Internal; not part of the API.
      */
     public void enter() {
         if (halfway != null) {
@@ -123,7 +130,11 @@ public final class AtomicUnit extends HeldLocks {
         calls++;
     }
 
-    /** An atomic method has ended. */
+    /**
+     * An atomic method has ended.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void leave() {
         calls--;
         if (calls == 0 && outer != null) {
@@ -131,12 +142,20 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** An atomic method within has ended, and its changes stay with the unit. */
+    /**
+     * An atomic method within has ended, and its changes stay with the unit.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void keptCall() {
         keptCalls++;
     }
 
-    /** How many have ended so. */
+    /**
+     * How many have ended so.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public long keptCalls() {
         return keptCalls;
     }
@@ -150,18 +169,30 @@ public final class AtomicUnit extends HeldLocks {
         rollbackOnly = why;
     }
 
-    /** Whether an atomic method goes on. */
+    /**
+     * Whether an atomic method goes on.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public boolean isCalling() {
         return calls > 0;
     }
 
-    /** An atomic method within has failed, and its changes stay with those that it made in the transaction. */
+    /**
+     * An atomic method within has failed, and its changes stay with those that it made in the transaction.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void failedHalfway(Site method) {
         halfway = method;
         keptCall();
     }
 
-    /** How often the transaction was changed so far. */
+    /**
+     * How often the transaction was changed so far.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public long outerChanges() {
         return outer == null ? 0 : outer.changes();
     }
@@ -244,6 +275,7 @@ public final class AtomicUnit extends HeldLocks {
      * Returns when what the unit has changed is safe. To be called when its locks are free.
      *
      * @throws RuntimeException if that is not known; it is kept in memory
+     * @hidden Internal; not part of the API.
      */
     public void awaitSafe() {
         if (doubt != null) {
@@ -254,6 +286,7 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void takeBack() {
         takenBack = true;
@@ -278,7 +311,11 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** Counts it, which has ended and is safe. */
+    /**
+     * Counts it, which has ended and is safe.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void counted() {
         if (takenBack) {
             meters.rolledBack();
@@ -287,22 +324,38 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** Notes how many durable objects it has changed. */
+    /**
+     * Notes how many durable objects it has changed.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void changed(int objects) {
         objectsChanged = objects;
     }
 
-    /** Notes what they are known by. */
+    /**
+     * Notes what they are known by.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void describe(String objects) {
         changed = objects;
     }
 
-    /** What the objects are known by that it has changed; empty if that was not {@linkplain #describe noted}. */
+    /**
+     * What the objects are known by that it has changed; empty if that was not {@linkplain #describe noted}.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public String changed() {
         return changed;
     }
 
-    /** How many participants there are. */
+    /**
+     * How many participants there are.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public int size() {
         return participants.size();
     }
@@ -312,7 +365,11 @@ public final class AtomicUnit extends HeldLocks {
         return id;
     }
 
-    /** The method. */
+    /**
+     * The method.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public Site site() {
         return site;
     }

@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Something whose transactions decide atomic units, such as a database. Safe for use by several threads. */
+/**
+ * Something whose transactions decide atomic units, such as a database. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface Decider {
     /** The transaction that this thread is in, if it has begun one by itself; else null. */
     @Nullable

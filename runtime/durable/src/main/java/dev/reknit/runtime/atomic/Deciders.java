@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** What decides atomic units in an environment, besides the stores. Safe for use by several threads. */
+/**
+ * What decides atomic units in an environment, besides the stores. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Deciders {
     /** How the names of transactions begin, and those of stores do not. */
     public static final String PREFIX = "transaction in ";

@@ -5,6 +5,8 @@ import java.util.List;
 /**
  * A transaction of something else, such as a database. A unit that it is in is kept if it commits. It may have begun before the first atomic call, and ends
  * the unit then, or belong to that call and end with it. For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface OuterTransaction extends Participant {
     /** How often something was changed in it so far. */

@@ -8,6 +8,8 @@ import java.util.List;
  *
  * <p>All methods are called by the thread of the unit, while it holds the locks of its objects, but for {@link #awaitDecision} of a unit that has
  * one participant only. Two participants are equal if they stand for the same resource.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Participant {
     /** What others find it by after a crash, to ask what it has decided. Unique among the participants of a process, and the same in the next. */

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.atomic;
 
-/** An atomic unit that ends with the {@link OuterTransaction} around it. Its thread has it, and ends it. */
+/**
+ * An atomic unit that ends with the {@link OuterTransaction} around it. Its thread has it, and ends it.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface PendingUnit {
     /** The unit. */
     AtomicUnit unit();

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@link AtomicUnit} tells how a unit ends. Safe for use by several threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class AtomicGate {
     /** To locks, an atomic unit is a transaction. */

@@ -15,6 +15,7 @@ import java.util.Arrays;
  * @param clean whether it was written when the program ended in good order
  * @param failures how many runs of the program had not ended so, as the store knows
  * @param runMillis how long all of them took together
+ * @hidden Internal; not part of the API.
  */
 public record CheckpointHeader(
         Identity identity, long number, long hash, long root, long base, boolean clean, long failures, long runMillis) {

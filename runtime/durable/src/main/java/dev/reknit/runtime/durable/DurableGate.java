@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The constant of a class that is {@link dev.reknit.Checkpointed} as a whole: where its objects become durable. The way from there: {@link
  * Durables} finds the store and sees that no other object is known by the same name and key; {@link DurableObject} is what is known of the object from then on;
  * {@link Recovery} gives it its state; {@link CheckpointTask} writes it. Safe for use by several threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class DurableGate {
     /** By class, from its initializer on. */

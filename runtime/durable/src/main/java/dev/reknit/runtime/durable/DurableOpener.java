@@ -2,7 +2,11 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.PackageOpener;
 
-/** Passes on what is open to the module {@code dev.reknit.durable}. */
+/**
+ * Passes on what is open to the module {@code dev.reknit.durable}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class DurableOpener implements PackageOpener {
     /** For {@link java.util.ServiceLoader}. */
     public DurableOpener() {}

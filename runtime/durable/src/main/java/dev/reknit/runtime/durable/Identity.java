@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of its class
  * @param key what tells it from the others of that name; null if it is the only one
+ * @hidden Internal; not part of the API.
  */
 public record Identity(String name, @Nullable String key) {
     /** The flag in a record that a key follows the name. */

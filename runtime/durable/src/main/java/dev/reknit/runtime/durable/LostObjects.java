@@ -16,6 +16,8 @@ import java.util.Set;
 /**
  * Objects that had checkpoints, and of which a store has nothing that they could be recovered from. They are refused until copies of the files are put
  * back, or they are given up.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class LostObjects {
     private final Store store;

@@ -79,7 +79,11 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         this.messages = new TrackedArrayDeque<>();
     }
 
-    /** Makes one of a saved state. Called by the runtime. */
+    /**
+     * Makes one of a saved state. Called by the runtime.
+     *
+     * @hidden Internal; not part of the API.
+     */
     @SuppressWarnings("unchecked") // It was one when it was saved.
     public Outbox(StateReader from) {
         from.constructing(this);
@@ -155,43 +159,53 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         }
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$undo(int level, long stamp, UndoLog log) {}
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$reach(UndoLog log) {}
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public @Nullable InstanceLock reknit$lock() {
         return reknit$lock;
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$lock(@Nullable InstanceLock lock) {
         reknit$lock = lock;
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public long reknit$mark() {
         return reknit$mark;
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$mark(long mark) {
         reknit$mark = mark;
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$saveFinal(StateWriter to) {
         to.putReference(messages);
     }
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$save(StateWriter to) {}
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$load(StateReader from) {}
 
+    /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$refill(StateReader from) {
         from.refill(messages);

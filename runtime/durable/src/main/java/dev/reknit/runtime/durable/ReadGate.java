@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Safe for use by several threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class ReadGate {
     /** By class, from its initializer on. */

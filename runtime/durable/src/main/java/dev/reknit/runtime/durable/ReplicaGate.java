@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Go on reading at {@link ReplicaSet}. Safe for use by several threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class ReplicaGate {
     /** The number of the replica that a thread constructs. */

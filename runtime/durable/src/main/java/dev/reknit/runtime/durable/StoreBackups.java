@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Backups of stores of durable objects, and the way back to any moment: the checkpoints of the backup before it, and the log up to it. Nothing of the
  * application runs for that. {@link StoreRestore} can also replace a store, or one object of it.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class StoreBackups {
     private StoreBackups() {}

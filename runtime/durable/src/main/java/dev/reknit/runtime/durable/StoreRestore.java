@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What is there is not touched until all that replaces it has been read. From then on to the end, programs refuse the store; a restore that was
  * interrupted is run again, {@linkplain #replacing replacing}. What cannot be done is a {@link StoreException}. For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class StoreRestore {
     private static final int CHUNK = 1 << 20;

@@ -6,6 +6,8 @@ import java.util.function.Consumer;
 /**
  * Finds the woven objects of a graph that hold something else than a checkpoint has, though nobody has told: reflection goes past every barrier. For
  * whoever has the graph's lock, and has finished each {@link SecondLook}. May be done piece by piece; it misses what is moved in between.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Audit {
     /** Work is counted in bytes. To get to an object takes about as long as to read so many. */

@@ -5,7 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link CallEncoding} wrote. For one thread. */
+/**
+ * Reads what {@link CallEncoding} wrote. For one thread.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class CallDecoding {
     private final GraphDecoding graph;
 

@@ -7,6 +7,8 @@ import java.util.List;
 /**
  * Writes the arguments of calls, one call after the other, with whatever they refer to. Objects are written by value, and are the same
  * object for one call only, unless they are {@linkplain Known known}. Allocates nothing once it has been used, for arguments that are values. For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class CallEncoding {
     private static final int MOST_KEPT = 1 << 16;

@@ -3,7 +3,11 @@ package dev.reknit.runtime.encoding;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The parameters of a method whose calls are written, as they stand in the log or as they are today. */
+/**
+ * The parameters of a method whose calls are written, as they stand in the log or as they are today.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class CallShape {
     private final Shape shape;
 

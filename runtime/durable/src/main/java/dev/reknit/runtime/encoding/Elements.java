@@ -5,7 +5,11 @@ import java.lang.reflect.Array;
 import java.util.Collection;
 import java.util.Map;
 
-/** Tells how much there is to read of an object, without reading it. */
+/**
+ * Tells how much there is to read of an object, without reading it.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Elements {
     private Elements() {}
 

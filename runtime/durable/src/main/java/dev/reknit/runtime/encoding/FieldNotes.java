@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
  * without its value.
  *
  * @param text a line {@code Class.field former} for each former name of a field, and {@code Class.field} for each field that the writer only keeps for others
+ * @hidden Internal; not part of the API.
  */
 public record FieldNotes(String text) {
     /** Where there is nothing to say. */

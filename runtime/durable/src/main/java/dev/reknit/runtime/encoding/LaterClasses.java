@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Classes that came when the durable class, of whose objects' state theirs are a part, had been woven: the agent sees one class after the other, and the
  * list that a durable class has of those it may be made of ends with its weaving. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class LaterClasses {
     private static volatile @Nullable Judge judge;

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The generic types of a method's parameters. Arguments that were written for others are held against them, as the values of fields are. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ParameterTypes {
     /** Those of a method that has no generic parameter. */

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.encoding;
 
-/** Takes the records into which a graph is encoded. */
+/**
+ * Takes the records into which a graph is encoded.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface RecordSink {
     /** The type of a record that describes classes. It stands before those that have objects of them. */
     int CLASSES = 2;

@@ -13,6 +13,8 @@ package dev.reknit.runtime.encoding;
  *
  * <p>State is every field that is not static, transient, ephemeral or redundant. Fields are written and taken in the order of the
  * constant, those of the superclass first.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public interface Saveable {
     /** Writes the final fields. */

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is done with the objects of a class when they have all that was saved: their collections and generic objects are held against the type
  * arguments that fields declare, which may have changed since, and their methods with {@link AfterRecovery} are called.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Settling {
     private static final ClassValue<Settling> ALL = new ClassValue<>() {

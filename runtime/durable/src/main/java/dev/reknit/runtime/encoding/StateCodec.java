@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * @param <T> the class
+ * @apiNote SPI, for authors of extensions.
  */
 public interface StateCodec<T> {
     /** The class, exactly: it is not used for subclasses. */

@@ -18,6 +18,7 @@ import java.util.zip.CRC32C;
  *
  * @param value of the graph
  * @param classes by the name of each class, a hash of the names of its fields
+ * @hidden Internal; not part of the API.
  */
 public record StateHash(long value, Map<String, Integer> classes) {
     /** Whether both are of the same version of the classes, so that their values have to be the same. */

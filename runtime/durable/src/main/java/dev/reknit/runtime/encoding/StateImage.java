@@ -10,7 +10,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A full checkpoint in memory, by which one object gets the state of another. To take it changes nothing of what is known of the state. Immutable once taken. */
+/**
+ * A full checkpoint in memory, by which one object gets the state of another. To take it changes nothing of what is
+ * known of the state. Immutable once taken.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class StateImage {
     private final StateTypes types;
     private final List<Part> parts = new ArrayList<>();

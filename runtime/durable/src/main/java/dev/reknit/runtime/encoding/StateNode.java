@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A piece of saved state as tools see it: by names, without classes. */
+/**
+ * A piece of saved state as tools see it: by names, without classes.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public sealed interface StateNode {
     /**
      * A value that is not looked into.

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is known of an object that has a state of its own in a store. Others refer to it by its name and key, never with a copy of its state. Found with
  * its lock.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface StateOwner extends CommitListener {
     /** Whether an object is the one; a copy that was made without a constructor has its lock, too. */

@@ -2,7 +2,11 @@ package dev.reknit.runtime.encoding;
 
 import org.jspecify.annotations.Nullable;
 
-/** Finds objects that have a state of their own, for those that refer to them. */
+/**
+ * Finds objects that have a state of their own, for those that refer to them.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface StateOwners {
     /** For state that refers to none. */
     StateOwners NONE = (type, key) -> {

@@ -4,7 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the values that a {@link StateWriter} took, in the order in which the class that asks has its fields today. For one thread. */
+/**
+ * Gives the values that a {@link StateWriter} took, in the order in which the class that asks has its fields today. For
+ * one thread.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
 public final class StateReader extends ByteInput {
     /** Values within values; what we write does not come near it. */
     private static final int DEEPEST = 200;

@@ -10,7 +10,11 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Copies and compares arguments and results by their encoding. For one thread at a time. */
+/**
+ * Copies and compares arguments and results by their encoding. For one thread at a time.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ValueCopier {
     private static final CallShape VALUE = CallShape.of("a copy", List.of("value"), List.of("Ljava/lang/Object;"));
 

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * a part of another state, or more than {@value #MOST} values. It also has the number of writes that were told. That is another where only one of two
  * processes has a collection that tells of them, or a checkpoint with the array; nothing is compared then. Of a call that is run again,
  * it also says whether it has {@linkplain #isWhole all} that was written.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class WrittenHash implements WrittenValues {
     /** In the place of a hash. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param key what tells it from the others of its name; null if it is the only one
  * @param methods by their numbers
  * @param region where the process of the calls behind it was; null if nothing says so
+ * @hidden Internal; not part of the API.
  */
 public record Declaration(
         long object,

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which of the objects that a call was given, directly or not, are objects of the state: these are the same objects when it is made again. An entry
  * has the number of each in the state, in the place of a copy. For whoever has the object's lock.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Identities implements CallEncoding.Known {
     private static final int EACH = Integer.BYTES + Long.BYTES;

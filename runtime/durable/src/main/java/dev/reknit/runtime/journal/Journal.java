@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The <i>hash</i> stands for what the calls did: of each it mixes in what the undo log had of its changes, what it wrote, and its outcome. Each entry
  * bears the hash of all before it, so that running them again tells whether they did the same.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Journal {
     /** Null if calls are written elsewhere. */

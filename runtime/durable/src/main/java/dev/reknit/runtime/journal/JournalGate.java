@@ -47,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  * has left nothing there. The arguments are taken before, as the caller gave them.
  *
  * <p>A call on an object that is not durable, or not yet, is a checkpointed call and no more. So is one within an atomic unit, which is written as a whole. Safe for use by several threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class JournalGate {
     private static final Undo CALL = new CallUndo();

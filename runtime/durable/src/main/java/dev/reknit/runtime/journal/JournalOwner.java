@@ -6,7 +6,11 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
-/** What a durable object has with its lock: by it, the gates of its methods find its journal. */
+/**
+ * What a durable object has with its lock: by it, the gates of its methods find its journal.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface JournalOwner extends StateOwner {
     /** The object's journal. */
     Journal journal();

@@ -16,7 +16,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The journaled methods of a class, those that it inherits among them. Not changed once it is in use. */
+/**
+ * The journaled methods of a class, those that it inherits among them. Not changed once it is in use.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class JournaledMethods {
     private final Class<?> type;
     private final List<JournaledMethod> methods = new ArrayList<>();

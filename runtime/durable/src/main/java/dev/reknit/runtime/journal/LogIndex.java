@@ -8,7 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Who is in a log, and where; made by reading it once when its store is opened, and kept by those who write. Safe for use by several threads. */
+/**
+ * Who is in a log, and where; made by reading it once when its store is opened, and kept by those who write. Safe for
+ * use by several threads.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class LogIndex implements RecordReader {
     private final Map<Long, LoggedObject> objects = new ConcurrentHashMap<>();
     private final Map<Named, Long> numbers = new ConcurrentHashMap<>();

@@ -6,7 +6,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
-/** What the log has of one object. Written with the object's lock held; where its records begin and end, every thread may ask. */
+/**
+ * What the log has of one object. Written with the object's lock held; where its records begin and end, every thread
+ * may ask.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class LoggedObject {
     private static final AtomicLongFieldUpdater<LoggedObject> LAST =
             AtomicLongFieldUpdater.newUpdater(LoggedObject.class, "last");

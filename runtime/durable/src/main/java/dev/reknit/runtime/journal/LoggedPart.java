@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
  * @param goesOn whether it has more of the record that the part before it has
  * @param ofUnit whether the checkpoint counts only if a record of {@link RecordType#UNIT} says so
  * @param type of the record in a file
+ * @hidden Internal; not part of the API.
  */
 public record LoggedPart(long object, boolean isFirst, boolean isLast, boolean goesOn, boolean ofUnit, int type) {
     /** How many bytes stand before the data. */

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An encoded call says all that it needs: its method by name and version, the classes of its arguments, its seed of chance, and where its caller is. The time
  * comes from the order. Safe for use by several threads, but for {@link #run}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class OrderedCalls {
     private static final CallEncoding.Known NONE = (object, number) -> false;

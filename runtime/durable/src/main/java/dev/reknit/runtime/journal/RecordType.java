@@ -2,7 +2,11 @@ package dev.reknit.runtime.journal;
 
 import java.nio.ByteBuffer;
 
-/** The types of records in the log of a store; {@code docs/format.md} says what they hold. */
+/**
+ * The types of records in the log of a store; {@code docs/format.md} says what they hold.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RecordType {
     /** Who an object is, and what the numbers of its methods and classes mean from here on. */
     public static final int DECLARATION = 1;

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>UUIDs of a journaled call are cryptographically strong: they are derived from a secret of 256 bits in its entry.
  * Other random numbers come from an independent seed of 64 bits, and are as predictable as the platform's. Neither
  * {@link java.security.SecureRandom} nor {@link java.util.concurrent.ThreadLocalRandom} is replaced.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class Recorded {
     private static final Class<?> SYSTEM_CLOCK = Clock.systemUTC().getClass();

@@ -10,6 +10,7 @@ import java.util.TimeZone;
  * @param zone the id of the default time zone
  * @param locale the default locale
  * @param format the default locale for formatting
+ * @hidden Internal; not part of the API.
  */
 public record Region(String zone, Locale locale, Locale format) {
     /** That of this process now. */

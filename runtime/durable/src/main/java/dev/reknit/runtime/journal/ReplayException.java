@@ -2,7 +2,11 @@ package dev.reknit.runtime.journal;
 
 import org.jspecify.annotations.Nullable;
 
-/** An entry cannot be run again. For those who recover an object, who say which. */
+/**
+ * An entry cannot be run again. For those who recover an object, who say which.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ReplayException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.journal;
 
-/** Is told how running a journal again goes on. */
+/**
+ * Is told how running a journal again goes on.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface ReplayListener {
     /**
      * Another entry was run.

@@ -3,7 +3,12 @@ package dev.reknit.runtime.journal;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The time and chance of one call, for each replica that makes it. Those of a journaled call are what its entry has. For one thread. */
+/**
+ * The time and chance of one call, for each replica that makes it. Those of a journaled call are what its entry has.
+ * For one thread.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class SameInputs {
     private final CurrentCall current = CurrentCall.ofThread();
     private final @Nullable Journal around = current.journal();

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The atomic units in a log that other stores take part in: those that were decided here, for which the others may ask, and those that are prepared
  * here and decided elsewhere. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class UnitIndex {
     private final Map<UUID, Decided> decided = new ConcurrentHashMap<>();

@@ -15,6 +15,7 @@ import java.util.UUID;
  * @param method that was called
  * @param stores if it was decided here, the others that take part; otherwise the one that decides
  * @param parts the checkpoints of its objects in this store
+ * @hidden Internal; not part of the API.
  */
 public record UnitRecord(Kind kind, UUID id, long millis, String method, List<String> stores, List<Part> parts) {
 

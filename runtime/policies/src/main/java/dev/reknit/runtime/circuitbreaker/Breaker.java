@@ -32,6 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>M. Nygard, <cite>Release It!</cite>, 2nd ed. 2018, section 5.2.
  *   <li>MicroProfile Fault Tolerance 4.1, <cite>Circuit Breaker Policy</cite>.
  * </ol>
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Breaker implements Viewed {
     private static final VarHandle PHASE;

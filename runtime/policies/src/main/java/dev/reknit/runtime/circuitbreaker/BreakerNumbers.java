@@ -11,6 +11,8 @@ import java.util.List;
 /**
  * The numbers of a {@link CircuitBreaker} as written, and the rules which of them are allowed. The runtime takes them
  * from the annotation, the weaver from the class file; both ask here.
+ *
+ * @hidden Internal; not part of the API.
  */
 public record BreakerNumbers(
         long delay,

@@ -6,7 +6,11 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes circuit breaker policies. */
+/**
+ * The service that makes circuit breaker policies.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class CircuitBreakerFactory implements PolicyFactory<CircuitBreaker> {
     /** For {@link java.util.ServiceLoader}. */
     public CircuitBreakerFactory() {}

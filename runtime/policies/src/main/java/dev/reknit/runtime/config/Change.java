@@ -7,6 +7,7 @@ import java.util.Set;
  *
  * @param keys the keys whose values changed, were added or removed
  * @param policies what keys may be about
+ * @hidden Internal; not part of the API.
  */
 public record Change(Set<String> keys, Policies policies) {
     /** Whether it may concern a method. */

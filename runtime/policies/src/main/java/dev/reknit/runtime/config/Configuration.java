@@ -57,6 +57,7 @@ public final class Configuration {
      * @param policies what can be configured; asked when first needed
      * @param events takes what is wrong, and what changed
      * @param listener is told of each change once it is in force, by the thread that made it
+     * @hidden Internal; not part of the API.
      */
     public Configuration(
             Inputs inputs,
@@ -69,7 +70,11 @@ public final class Configuration {
         this.listener = listener;
     }
 
-    /** Says that a class has a guard, so that keys may name it like a method. */
+    /**
+     * Says that a class has a guard, so that keys may name it like a method.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static void addGuard(Class<?> owner, String name, List<String> policies) {
         Inspection.GUARDS
                 .get(owner)
@@ -80,20 +85,30 @@ public final class Configuration {
     /**
      * Has the file in the working folder looked at from time to time: every two seconds, unless {@code
      * reknit/config/poll} says otherwise. It begins when something is asked for.
+     *
+     * @hidden Internal; not part of the API.
      */
     public Configuration watchedBy(Scheduler scheduler) {
         watch.set(scheduler);
         return this;
     }
 
-    /** Whether nothing at all is configured for classes of a loader. */
+    /**
+     * Whether nothing at all is configured for classes of a loader.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public boolean isEmpty(@Nullable ClassLoader loader) {
         boolean empty = sources.isEmpty(loader);
         tellUnreadable();
         return empty;
     }
 
-    /** What is configured for a method, as called on objects of a class. */
+    /**
+     * What is configured for a method, as called on objects of a class.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public Overrides overrides(Method method, Class<?> bean) {
         return overrides(Target.of(method, bean), method, bean);
     }
@@ -103,6 +118,7 @@ public final class Configuration {
      *
      * @param method that has the annotations
      * @param bean whose class loader finds classes and files
+     * @hidden Internal; not part of the API.
      */
     public Overrides overrides(Target target, Method method, Class<?> bean) {
         Settings settings = sources.of(bean.getClassLoader());
@@ -137,6 +153,7 @@ public final class Configuration {
      *
      * @param prefix up to the last dot, such as {@code reknit.store.default.}
      * @param loader whose class path counts, too; null for none
+     * @hidden Internal; not part of the API.
      */
     public Map<String, Setting> named(String prefix, Collection<String> words, @Nullable ClassLoader loader) {
         Settings settings = sources.of(loader);
@@ -184,6 +201,7 @@ public final class Configuration {
      *
      * @param loader sees the classes that keys name
      * @throws SettingException if a key has no effect, or a value cannot be parsed; nothing has changed then
+     * @hidden Internal; not part of the API.
      */
     public void supply(List<Setting> settings, @Nullable ClassLoader loader) {
         List<SettingException> wrong = new ArrayList<>();
@@ -200,7 +218,11 @@ public final class Configuration {
         change(() -> sources.supply(settings));
     }
 
-    /** What can be configured. */
+    /**
+     * What can be configured.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public Policies policies() {
         return policies.get();
     }
@@ -336,6 +358,7 @@ public final class Configuration {
      * Tells, once, of a policy that never acts.
      *
      * @param asked what was asked for the plan
+     * @hidden Internal; not part of the API.
      */
     public void withoutEffect(Site site, Overrides asked, UnreachedDurations.Found found) {
         String reason =
@@ -350,6 +373,7 @@ public final class Configuration {
      *
      * @param asked what was asked for the plan
      * @param failure why it was refused
+     * @hidden Internal; not part of the API.
      */
     public void rejected(Site site, Overrides asked, Throwable failure) {
         Throwable reason = failure instanceof SettingException

@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as text: {@code 250ms}, {@code 1.5s}, {@code 2m}, {@code PT1S}; and without a unit, in one that is given. */
+/**
+ * Durations as text: {@code 250ms}, {@code 1.5s}, {@code 2m}, {@code PT1S}; and without a unit, in one that is given.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Durations {
     private static final Pattern AMOUNT = Pattern.compile("([+-]?\\d+(?:\\.\\d+)?) ?([a-zµ]*)");
 

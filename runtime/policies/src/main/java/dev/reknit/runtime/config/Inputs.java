@@ -11,6 +11,7 @@ import java.util.function.Supplier;
  * @param properties gives the system properties
  * @param environment the environment variables
  * @param file the file in the working folder
+ * @hidden Internal; not part of the API.
  */
 public record Inputs(Supplier<Properties> properties, Map<String, String> environment, Path file) {
     /** Those of this program. */

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param parameters its parameter types with their parentheses
  * @param policy the simple name of an annotation
  * @param attribute of the annotation; or {@link #ENABLED}, or {@link #ORDER}
+ * @hidden Internal; not part of the API.
  */
 public record Key(String type, String method, String parameters, String policy, String attribute) {
     /** Whether a policy, or all of a method, of a class or of the program, take effect. */

@@ -3,7 +3,11 @@ package dev.reknit.runtime.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Numbers as people write them where a comma parts the decimals and a point, a blank or an apostrophe the thousands. */
+/**
+ * Numbers as people write them where a comma parts the decimals and a point, a blank or an apostrophe the thousands.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Numerals {
     private static final Pattern THOUSANDS = Pattern.compile("([+-]?[1-9]\\d{0,2}(?:\\.\\d{3})+) ?(ns|us|µs|ms|)");
     private static final Pattern GROUPS = Pattern.compile("([+-]?[1-9]\\d{0,2}(?:[,'’ ]\\d{3})+)( ?\\p{L}*)");

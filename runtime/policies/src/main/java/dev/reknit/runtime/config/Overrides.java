@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is configured for one method at one time. All policies of a plan are to be asked of one, so that the plan is made
  * of one state of the configuration. For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Overrides {
     private final Settings settings;

@@ -9,7 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The policies that can be configured, by the names of their annotations. Immutable. */
+/**
+ * The policies that can be configured, by the names of their annotations. Immutable.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Policies {
     private final SortedMap<String, Class<? extends Annotation>> byName = new TreeMap<>();
     private final Holding holding;

@@ -9,6 +9,7 @@ import dev.reknit.runtime.internal.Redaction;
  * @param key as {@link Key} describes it
  * @param value the text, not yet parsed
  * @param origin where it was set, such as {@code reknit.properties:3} or {@code system property}
+ * @hidden Internal; not part of the API.
  */
 public record Setting(String key, String value, String origin) {
     /** Leaves out no-break spaces around key and value. */

@@ -14,6 +14,7 @@ public final class SettingException extends IllegalArgumentException {
      * Creates an exception.
      *
      * @param reason what is wrong, and what is allowed
+     * @hidden Internal; not part of the API.
      */
     public SettingException(Setting setting, String reason) {
         super(setting + ": " + reason);
@@ -26,7 +27,11 @@ public final class SettingException extends IllegalArgumentException {
         doubtful = refused instanceof DoubtfulValueException;
     }
 
-    /** Creates an exception for values that a method refuses; the message names them. */
+    /**
+     * Creates an exception for values that a method refuses; the message names them.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public SettingException(String message, IllegalArgumentException refused) {
         super(message, refused);
         doubtful = false;
@@ -37,14 +42,22 @@ public final class SettingException extends IllegalArgumentException {
         doubtful = several.stream().allMatch(SettingException::isDoubtful);
     }
 
-    /** Throws one for all that were collected; nothing if none was. */
+    /**
+     * Throws one for all that were collected; nothing if none was.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static void throwAny(List<SettingException> collected) {
         if (!collected.isEmpty()) {
             throw collected.size() == 1 ? collected.get(0) : new SettingException(collected);
         }
     }
 
-    /** Whether the value may mean two things; else it means nothing that is allowed. */
+    /**
+     * Whether the value may mean two things; else it means nothing that is allowed.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public boolean isDoubtful() {
         return doubtful;
     }

@@ -5,7 +5,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the name that a misspelt one was meant to be. */
+/**
+ * Finds the name that a misspelt one was meant to be.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Spelling {
     /** Nobody writes longer names by hand; to compare them takes time and space by the square. */
     private static final int LONGEST = 200;

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An annotation that stands nowhere, made of values. It equals one that was written with the same values, as {@link
  * Annotation#equals} asks. Immutable.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class SyntheticAnnotation implements InvocationHandler {
     /** The attributes of each annotation, with their defaults; null for one that has none. */

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  *     that declares the method
  * @param method its name
  * @param parameters the names of its parameter types with their parentheses, such as {@code (int,java.lang.String[])}
+ * @hidden Internal; not part of the API.
  */
 public record Target(List<String> types, String method, String parameters) {
     /** A method, as called on objects of a class. */

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * Reads the texts that people write for the runtime, as their editors save them: in UTF-8, or in UTF-16 where the file says so by its
  * mark. What is neither is taken for ISO 8859-1, as Java does with its own property files, if the reader can live with a guess.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Texts {
     private static final char MARK = '\uFEFF';

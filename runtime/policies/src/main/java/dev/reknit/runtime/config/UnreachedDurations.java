@@ -9,6 +9,8 @@ import java.util.List;
  * Durations of a method's policies that no attempt reaches, since {@link dev.reknit.Timeout} ends it before. Each number is allowed
  * by itself; together, one of the policies never acts. The runtime takes them from annotations as configured, the weaver from
  * class files; both ask here.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class UnreachedDurations {
     private static final String TIMEOUT = "Timeout";

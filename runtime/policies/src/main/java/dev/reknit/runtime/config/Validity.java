@@ -4,7 +4,11 @@ import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Holds a setting against what can be told without the method that it is for. */
+/**
+ * Holds a setting against what can be told without the method that it is for.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Validity {
     private static final long DEFAULT_POLL_NANOS = 2_000_000_000;
 

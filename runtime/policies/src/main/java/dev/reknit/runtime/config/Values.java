@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * The text of a setting as the value of an attribute, by the attribute's type. Durations: {@link Durations}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Values {
     /** As MicroProfile Config has them, and their opposites, which it does not check. */

@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An event code that declares its fields, so that reporting it takes no record of its own. Implemented by enums. */
+/**
+ * An event code that declares its fields, so that reporting it takes no record of its own. Implemented by enums.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public interface Condition extends EventCode {
     /**
      * The part of a condition that is the same for all its events.

@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 /**
  * Writes errors and warnings to stderr, for applications without a log: the first event of each code at each site, and
  * up to a thousand lines for each code. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ErrorStream implements Listener {
     /** That of the process. */

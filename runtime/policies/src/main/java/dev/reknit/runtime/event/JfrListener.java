@@ -4,6 +4,8 @@ package dev.reknit.runtime.event;
  * Writes each event to Java's flight recorder, as {@code dev.reknit.} and the name of its record: in the category
  * "Reknit", without stack trace, which would show the same frames every time. While no recording wants them, events
  * cost a read of a field; in a Java without the recorder, the same.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class JfrListener implements OccurrenceListener {
     /** Whether this Java has no flight recorder; found out by the first event. */

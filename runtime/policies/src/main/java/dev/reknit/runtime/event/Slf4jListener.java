@@ -21,6 +21,8 @@ import org.slf4j.helpers.SubstituteLogger;
  * written at once and one more per second; the next line says in {@code suppressed} how many were left out.
  *
  * <p>Where SLF4J has no provider and so drops all lines, errors and warnings go to the {@link ErrorStream}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Slf4jListener implements Listener {
     private final boolean knowsPairs = StructuredLine.isPossible();

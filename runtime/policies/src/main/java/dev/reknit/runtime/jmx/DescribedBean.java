@@ -9,7 +9,11 @@ import javax.management.MBeanInfo;
 import javax.management.MBeanOperationInfo;
 import javax.management.StandardMBean;
 
-/** An MXBean with the {@link Description}s of its interface. */
+/**
+ * An MXBean with the {@link Description}s of its interface.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public class DescribedBean extends StandardMBean {
     /** Creates one over an object. */
     public <T> DescribedBean(T implementation, Class<T> beanInterface) {

@@ -6,6 +6,8 @@ import dev.reknit.runtime.Observer;
 /**
  * Registers the program's beans with the platform's server, unless the system property {@code reknit/jmx/enabled} is
  * {@code false} or this Java has no JMX.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class JmxObserver implements Observer {
     /** For {@link java.util.ServiceLoader}. */

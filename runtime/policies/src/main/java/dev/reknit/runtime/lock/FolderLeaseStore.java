@@ -22,6 +22,8 @@ import java.util.regex.Pattern;
 /**
  * Leases of the programs of one machine: each is a file that the operating system locks for a process. So it ends with the process, and not before, and
  * needs no renewal. The file has the last token, and who has it.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class FolderLeaseStore implements LeaseStore {
     /** A system takes a process's lock away when the process closes the file in any place, so no file is opened twice. */

@@ -6,7 +6,11 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that has leaders only do what is theirs. */
+/**
+ * The service that has leaders only do what is theirs.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class LeaderOnlyFactory implements PolicyFactory<LeaderOnly> {
     /** For {@link java.util.ServiceLoader}. */
     public LeaderOnlyFactory() {}

@@ -136,12 +136,20 @@ public final class Lease {
         return null;
     }
 
-    /** Whether this thread is in a method with a lock or the lead, lost or not. */
+    /**
+     * Whether this thread is in a method with a lock or the lead, lost or not.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static boolean isAnyHeld() {
         return used && live(CURRENT.get()) != null;
     }
 
-    /** Does something that does not rely on the leases of this thread, such as noting what was decided before. */
+    /**
+     * Does something that does not rely on the leases of this thread, such as noting what was decided before.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static void without(Runnable task) {
         Frame frame = CURRENT.get();
         CURRENT.set(null);

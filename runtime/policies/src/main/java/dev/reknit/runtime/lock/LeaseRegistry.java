@@ -57,7 +57,11 @@ public final class LeaseRegistry implements AutoCloseable {
         store = other;
     }
 
-    /** Has locks be held to the end of transactions of a kind; does nothing the second time. */
+    /**
+     * Has locks be held to the end of transactions of a kind; does nothing the second time.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void watch(TransactionWatch transactions) {
         watches.add(transactions);
     }
@@ -66,7 +70,11 @@ public final class LeaseRegistry implements AutoCloseable {
         return watches;
     }
 
-    /** Has later holders of a lease get tokens above one that a store of objects has seen, wherever that came from. */
+    /**
+     * Has later holders of a lease get tokens above one that a store of objects has seen, wherever that came from.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public void goOnAbove(String lease, long token) {
         seen.merge(lease, token, Math::max);
     }
@@ -117,7 +125,11 @@ public final class LeaseRegistry implements AutoCloseable {
         }
     }
 
-    /** What can be set behind {@code reknit.locks.}, for whichever type that a class loader sees. */
+    /**
+     * What can be set behind {@code reknit.locks.}, for whichever type that a class loader sees.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static Set<String> words(@Nullable ClassLoader loader) {
         Set<String> words = new TreeSet<>(List.of(TYPE, FOLDER));
         Parts.of(LeaseStoreProvider.class, loader).forEach(each -> words.addAll(each.words()));

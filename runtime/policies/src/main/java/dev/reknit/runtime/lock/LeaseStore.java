@@ -5,6 +5,8 @@ import java.time.Duration;
 /**
  * Says which program has which lease, for all that use the same place. Each who gets a lease gets a higher token than those before, also than those of another
  * store that was used before: see {@link #nextToken}. Safe for use by several threads.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface LeaseStore extends AutoCloseable {
     /**

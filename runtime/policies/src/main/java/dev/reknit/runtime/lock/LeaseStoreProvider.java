@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens stores of leases of one type as they are configured. Found by {@link java.util.ServiceLoader}; has a public constructor without parameters.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface LeaseStoreProvider {
     /** What {@code reknit.locks.type} says to mean this one; {@code folder} is taken. */

@@ -9,6 +9,7 @@ import java.util.List;
  * from the class file; both ask here.
  *
  * @param maxWait 0 for a leader
+ * @hidden Internal; not part of the API.
  */
 public record LockNumbers(String value, long maxWait) {
     private static final int LONGEST_NAME = 200;

@@ -6,7 +6,11 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes locks. */
+/**
+ * The service that makes locks.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class LockedFactory implements PolicyFactory<Locked> {
     /** For {@link java.util.ServiceLoader}. */
     public LockedFactory() {}

@@ -1,6 +1,11 @@
 package dev.reknit.runtime.lock;
 
-/** Knows transactions of one kind. A lock that is taken within one is held to its end: the next holder has to see what this one wrote. */
+/**
+ * Knows transactions of one kind. A lock that is taken within one is held to its end: the next holder has to see what
+ * this one wrote.
+ *
+ * @hidden Internal; not part of the API.
+ */
 @FunctionalInterface
 public interface TransactionWatch {
     /**

@@ -3,7 +3,11 @@ package dev.reknit.runtime.metrics;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code ft.atomic.*} counts and measures of a method. A call that is part of another one is not counted. */
+/**
+ * What {@code ft.atomic.*} counts and measures of a method. A call that is part of another one is not counted.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class AtomicMeters {
     private final MeterSet set;
     private final Counter committed;

@@ -2,7 +2,11 @@ package dev.reknit.runtime.metrics;
 
 import java.util.function.LongSupplier;
 
-/** What {@code ft.backup.*} counts and measures; to be held as long as the store is backed up. */
+/**
+ * What {@code ft.backup.*} counts and measures; to be held as long as the store is backed up.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class BackupMeters {
     /** Held, since the registry does not hold it. */
     private final MeterSet set;

@@ -6,7 +6,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code ft.circuitbreaker.*} counts and measures. */
+/**
+ * What {@code ft.circuitbreaker.*} counts and measures.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class BreakerMeters {
     private final Counter succeeded;
     private final Counter failed;

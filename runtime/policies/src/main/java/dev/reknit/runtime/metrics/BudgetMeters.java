@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.budget.*} counts; to be held as long as the budget is in use. */
+/**
+ * What {@code ft.budget.*} counts; to be held as long as the budget is in use.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class BudgetMeters {
     /** Held, since the registry does not hold it. */
     private final MeterSet set;

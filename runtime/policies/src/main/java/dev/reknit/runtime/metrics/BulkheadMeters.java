@@ -2,7 +2,11 @@ package dev.reknit.runtime.metrics;
 
 import java.util.function.LongSupplier;
 
-/** What {@code ft.bulkhead.*} counts and measures. */
+/**
+ * What {@code ft.bulkhead.*} counts and measures.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class BulkheadMeters {
     private final MeterSet set;
     private final Counter accepted;

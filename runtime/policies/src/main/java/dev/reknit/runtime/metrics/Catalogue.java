@@ -7,6 +7,8 @@ import java.util.List;
 /**
  * Every type of meter that the runtime has. Those up to {@link #BULKHEAD_WAITING_DURATION} are MicroProfile Fault
  * Tolerance 4.1, chapter "Integration with MicroProfile Metrics": names, tags and units are its own.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Catalogue {
     /** {@code ft.invocations.total}. */

@@ -2,7 +2,11 @@ package dev.reknit.runtime.metrics;
 
 import java.util.function.ToLongFunction;
 
-/** What {@code ft.cluster.*} counts of a member; to be held as long as that runs. */
+/**
+ * What {@code ft.cluster.*} counts of a member; to be held as long as that runs.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public record ClusterMeters(
         MeterSet set,
         Counter answered,

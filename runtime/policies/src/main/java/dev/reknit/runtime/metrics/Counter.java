@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts. Safe for use by many threads at once; what was counted before a read that sees it is read. */
+/**
+ * Counts. Safe for use by many threads at once; what was counted before a read that sees it is read.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Counter implements Instrument {
     private final LongAdder count = new LongAdder();
 

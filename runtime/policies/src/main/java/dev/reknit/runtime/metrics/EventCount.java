@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** Counts the events of an extension that have one record; its meter is there as long as this is. */
+/**
+ * Counts the events of an extension that have one record; its meter is there as long as this is.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class EventCount {
     /** The set is held, since the registry does not hold it. */
     private final MeterSet set;

@@ -4,7 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** What exporters have in common whose histograms take one value at a time. */
+/**
+ * What exporters have in common whose histograms take one value at a time.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ExportedHistograms {
     /** The upper limits of the buckets that MicroProfile Fault Tolerance 4.1 asks for. */
     public static final List<Duration> BUCKETS = LongStream.of(

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.hedge.*} counts. */
+/**
+ * What {@code ft.hedge.*} counts.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class HedgeMeters {
     private final Counter hedged;
     private final Counter notHedged;

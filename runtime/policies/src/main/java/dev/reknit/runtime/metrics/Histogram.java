@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * the idea of HdrHistogram (G. Tene, 2012), with 4 bits of precision. There are 976 buckets; a row of 16 is
  * allocated when the first value falls into it, so durations between a microsecond and a second need 2.6 kB. Recording
  * is one atomic add in a bucket and two adds in striped cells; it takes no lock and waits for nobody.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Histogram implements Instrument {
     static final int PRECISION_BITS = 4;

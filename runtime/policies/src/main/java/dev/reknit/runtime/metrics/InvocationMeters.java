@@ -2,7 +2,11 @@ package dev.reknit.runtime.metrics;
 
 import org.jspecify.annotations.Nullable;
 
-/** What callers see of a method: {@code ft.invocations.total}. */
+/**
+ * What callers see of a method: {@code ft.invocations.total}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class InvocationMeters {
     private static final String RETURNED = "valueReturned";
     private static final String THROWN = "exceptionThrown";

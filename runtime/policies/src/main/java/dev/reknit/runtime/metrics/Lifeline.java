@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Notes when something goes down and comes back, in all and for any window of up to a day. For the windows it keeps how things stood
  * before the first change of each minute, so what never fails costs nothing. Times are arguments. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Lifeline {
     /** The longest window, in nanoseconds. */

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.lock.*} counts and measures. */
+/**
+ * What {@code ft.lock.*} counts and measures.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class LockMeters {
     private final Counter acquired;
     private final Counter rejected;

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The meters of one thing: a method as called on objects of a class, or something that has a name. Meters are made
  * when a policy asks for them, and stay when the policy goes; asking again gives the same. They can be read once the
  * set is {@linkplain Metrics#show shown}. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class MeterSet {
     private final Metrics metrics;

@@ -37,6 +37,7 @@ public final class Metrics {
      *
      * @param switched is run whenever successes are counted from now on, or no longer
      * @param broken takes listeners that throw, and what
+     * @hidden Internal; not part of the API.
      */
     public Metrics(Runnable switched, BiConsumer<Object, Throwable> broken) {
         this.switched = switched;
@@ -133,7 +134,11 @@ public final class Metrics {
         return List.copyOf(meters.values());
     }
 
-    /** Lets the meters of a set be read as long as the set is in use; without effect if they can be already. */
+    /**
+     * Lets the meters of a set be read as long as the set is in use; without effect if they can be already.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public synchronized void show(MeterSet set) {
         if (set.becomesShown()) {
             boolean someAreGone = sets.removeIf(each -> each.get() == null);

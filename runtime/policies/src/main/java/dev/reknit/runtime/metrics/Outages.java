@@ -6,6 +6,8 @@ import java.util.function.Supplier;
 /**
  * When a method was down: from a call that failed for its caller to the next that succeeded. Only while successes are counted is the
  * end known; otherwise each failed call is a failure by itself. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Outages {
     private final MeterSet meters;

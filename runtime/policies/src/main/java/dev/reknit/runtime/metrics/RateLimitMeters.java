@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.ratelimit.*} counts. */
+/**
+ * What {@code ft.ratelimit.*} counts.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RateLimitMeters {
     private final Counter permitted;
     private final Counter rejected;

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.atomic.recovered.total} counts. */
+/**
+ * What {@code ft.atomic.recovered.total} counts.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RecoveredMeters {
     private final MeterSet set;
     private final Counter kept;

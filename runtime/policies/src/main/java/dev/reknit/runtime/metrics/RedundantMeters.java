@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.redundant.*} counts. */
+/**
+ * What {@code ft.redundant.*} counts.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RedundantMeters {
     private final Counter failovers;
     private final Counter primary;

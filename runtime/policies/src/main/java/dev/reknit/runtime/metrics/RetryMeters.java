@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.retry.*} counts. */
+/**
+ * What {@code ft.retry.*} counts.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RetryMeters {
     private final Counter retries;
     private final Counter[] retried = new Counter[End.values().length];

@@ -8,6 +8,8 @@ import java.util.function.LongSupplier;
  * that succeeds. While there are at most a thousand calls a second, all are picked; beyond that as many at random, each of
  * which stands for as many as were passed over. What becomes of a call has no part in it, so failures and successes are
  * found in a distribution in the shares that they have. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Sampling {
     /** Each picked call stands for so many at most; a power of two. */

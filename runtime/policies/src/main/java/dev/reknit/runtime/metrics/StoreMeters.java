@@ -2,7 +2,11 @@ package dev.reknit.runtime.metrics;
 
 import java.util.function.LongSupplier;
 
-/** What {@code ft.store.*} counts and measures; to be held as long as the store is in use. */
+/**
+ * What {@code ft.store.*} counts and measures; to be held as long as the store is in use.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class StoreMeters {
     /** Held, since the registry does not hold it. */
     private final MeterSet set;

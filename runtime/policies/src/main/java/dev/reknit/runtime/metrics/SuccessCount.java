@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the calls of one plan whose first attempt succeeds and concerns no policy further. Each such call is one more in
  * a {@link Counter} of every policy, so one count serves them all. Safe for use by many threads at once.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class SuccessCount {
     private final LongAdder count = new LongAdder();

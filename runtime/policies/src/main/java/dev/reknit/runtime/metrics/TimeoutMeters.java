@@ -1,6 +1,10 @@
 package dev.reknit.runtime.metrics;
 
-/** What {@code ft.timeout.*} counts and measures. */
+/**
+ * What {@code ft.timeout.*} counts and measures.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class TimeoutMeters {
     private final MeterSet set;
     private final Counter timedOut;

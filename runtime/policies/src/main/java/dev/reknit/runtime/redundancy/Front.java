@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     return result;
  * }
  * }</pre>
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public abstract class Front {
     private final Group group;

@@ -5,7 +5,11 @@ import dev.reknit.runtime.Violation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The numbers of a {@link Probe} as written, and the rules which of them are allowed. */
+/**
+ * The numbers of a {@link Probe} as written, and the rules which of them are allowed.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public record ProbeNumbers(long interval, long timeout, int rise, int fall, double phi) {
     static ProbeNumbers of(Probe probe) {
         return new ProbeNumbers(probe.interval(), probe.timeout(), probe.rise(), probe.fall(), probe.phi());

@@ -6,7 +6,11 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
 
-/** The service that makes recovery blocks of redundant methods. */
+/**
+ * The service that makes recovery blocks of redundant methods.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class RedundantFactory implements PolicyFactory<Redundant> {
     /** For {@link java.util.ServiceLoader}. */
     public RedundantFactory() {}

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * when it is made. Nor is the annotation read before: an attribute that is not allowed makes each
  * call fail with a sentence that names it, and construction goes on. Safe for use by several
  * threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class RedundantField {
     private final MethodHandles.Lookup lookup;

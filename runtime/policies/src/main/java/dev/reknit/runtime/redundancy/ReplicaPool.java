@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas of one object as a pool: they are judged, ejected, counted and shown as the instances behind a field are. Calls and
  * state are the business of the module for durable objects, which knows replicas here by their numbers. Not for applications.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ReplicaPool {
     private static final Object[] NO_ARGUMENTS = {};

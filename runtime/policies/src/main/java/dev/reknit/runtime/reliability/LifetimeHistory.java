@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** What earlier runs of a program have seen, as its stores tell. Not for applications. Safe for use by several threads. */
+/**
+ * What earlier runs of a program have seen, as its stores tell. Not for applications. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class LifetimeHistory {
     private final Environment environment;
     private final long run = ThreadLocalRandom.current().nextLong();

@@ -59,7 +59,11 @@ public record Lifetimes(
         return List.copyOf(found.values());
     }
 
-    /** What a lifeline has seen. */
+    /**
+     * What a lifeline has seen.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static Lifetimes of(String subject, Lifeline.Tally seen, int members, int needed) {
         return new Lifetimes(
                 subject, seen.failures(), seen.upNanos(), seen.repairs(), seen.downNanos(), members, needed);

@@ -4,7 +4,11 @@ import dev.reknit.runtime.reliability.Estimate.Range;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** R(t) of one subject with its bounds, as an SVG picture. */
+/**
+ * R(t) of one subject with its bounds, as an SVG picture.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ReliabilityPlot {
     private static final int WIDTH = 640;
     private static final int HEIGHT = 360;

@@ -3,7 +3,11 @@ package dev.reknit.runtime.time;
 import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 
-/** Reads elapsed time and waits. Safe for use by several threads. */
+/**
+ * Reads elapsed time and waits. Safe for use by several threads.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public interface Clock {
     /** Nanoseconds since an arbitrary origin, as {@link System#nanoTime()}: only differences mean something. */
     long nanoTime();

@@ -3,7 +3,11 @@ package dev.reknit.runtime.time;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 
-/** Makes the runtime's own threads: daemons that keep nothing of the call in which they happen to be made. */
+/**
+ * Makes the runtime's own threads: daemons that keep nothing of the call in which they happen to be made.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Daemons {
     private Daemons() {}
 

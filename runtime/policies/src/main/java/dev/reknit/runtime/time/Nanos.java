@@ -6,7 +6,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
-/** Durations in nanoseconds, and what annotations and messages have for them. */
+/**
+ * Durations in nanoseconds, and what annotations and messages have for them.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Nanos {
     /** From the coarsest, with what stands for each in texts. */
     private static final List<Map.Entry<ChronoUnit, String>> UNITS = List.of(

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.time;
 
-/** Does things later, and things now on another thread. Safe for use by several threads. */
+/**
+ * Does things later, and things now on another thread. Safe for use by several threads.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public interface Scheduler {
     /**
      * Runs a task after a delay, on a thread that may be kept busy.

@@ -11,6 +11,8 @@ import java.util.function.IntConsumer;
  * The machine's own time. One daemon thread waits for what is scheduled and hands it to a {@link WorkerPool}, so that
  * no task waits for one that blocks, nor for code of the application in a pool of its own. All threads are started by
  * the first use.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class SystemTime implements Clock, Scheduler {
     /** The only instance. */

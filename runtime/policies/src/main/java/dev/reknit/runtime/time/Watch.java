@@ -3,6 +3,8 @@ package dev.reknit.runtime.time;
 /**
  * Knows which calls the threads are within and by when each is to end, and interrupts a thread whose call does
  * not. A call is entered and left by the same thread, the last entered first. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface Watch {
     /** As {@link #nearestNanos()}: the thread is in no call that is to end by some time. */

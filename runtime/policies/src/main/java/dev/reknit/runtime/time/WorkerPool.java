@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Up to a number of threads, a task that finds none free gets a new one. Beyond that, whoever uses the pool calls
  * {@link #relieve} every now and then while tasks wait, which adds threads if those there are seem to block. So a
  * thousand short tasks at once do not make a thousand threads, and a few that block do not stop the others.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class WorkerPool {
     /** The system property that says how many threads a pool has at most. */

@@ -6,7 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes records, maps, lists, texts, numbers, truth values and null as JSON (RFC 8259), in one line. */
+/**
+ * Writes records, maps, lists, texts, numbers, truth values and null as JSON (RFC 8259), in one line.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Json {
     private final StringBuilder text = new StringBuilder();
 

@@ -3,7 +3,11 @@ package dev.reknit.runtime.view;
 import dev.reknit.runtime.time.Clock;
 import java.util.List;
 
-/** State of a policy, or something else that a program has, which can be looked at. */
+/**
+ * State of a policy, or something else that a program has, which can be looked at.
+ *
+ * @hidden Internal; not part of the API.
+ */
 @FunctionalInterface
 public interface Viewed {
     /**

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a quorum needs of a plain store: numbered cells with compare-and-set, and a clock. A process that stands still in
  * one of these methods must not hold up others. Safe for use by several threads.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface MemberStore extends AutoCloseable {
     /** Creates the folder or table, if it is missing. Nothing else does. */

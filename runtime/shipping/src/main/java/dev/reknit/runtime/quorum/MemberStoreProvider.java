@@ -2,7 +2,11 @@ package dev.reknit.runtime.quorum;
 
 import org.jspecify.annotations.Nullable;
 
-/** Finds members of a quorum that are no folders. Found by {@link java.util.ServiceLoader}. */
+/**
+ * Finds members of a quorum that are no folders. Found by {@link java.util.ServiceLoader}.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public interface MemberStoreProvider {
     /** Whether an address is for this one. */
     boolean knows(String address);

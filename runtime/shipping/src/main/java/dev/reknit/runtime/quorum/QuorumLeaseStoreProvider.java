@@ -10,7 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps locks and leaders in a quorum, as {@code docs/disaster-recovery.md} says. */
+/**
+ * Keeps locks and leaders in a quorum, as {@code docs/disaster-recovery.md} says.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class QuorumLeaseStoreProvider implements LeaseStoreProvider {
     private static final String MEMBERS = "members";
     private static final String LEASE = "lease";

@@ -10,7 +10,11 @@ import dev.reknit.runtime.store.Stores;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Has stores shipped as {@code reknit.store.<name>.ship.…} says. */
+/**
+ * Has stores shipped as {@code reknit.store.<name>.ship.…} says.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class ShippingDecorator implements StoreDecorator {
     /** Called by {@link Stores}. */
     public ShippingDecorator() {}

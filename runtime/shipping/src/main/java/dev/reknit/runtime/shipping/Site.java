@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a store is shipped to: named objects of a few megabytes that never change. What one method has done, each later
  * call sees, also of another process. Safe for use by several threads. {@code toString} gives its address.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Site extends AutoCloseable {
     /** Creates the folder, if there has to be one. */

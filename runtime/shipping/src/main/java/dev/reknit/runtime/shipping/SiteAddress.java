@@ -15,7 +15,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The url of a site. It has no secrets, only the names of files or variables that have them, so it may be shown. */
+/**
+ * The url of a site. It has no secrets, only the names of files or variables that have them, so it may be shown.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public record SiteAddress(URI uri, Map<String, String> parameters) {
     /** Checks a folder or URL, and returns the step that opens its site. */
     static Supplier<Site> resolve(String address, @Nullable ClassLoader loader) {

@@ -2,7 +2,11 @@ package dev.reknit.runtime.shipping;
 
 import java.util.List;
 
-/** Opens sites of one kind. Found by {@link java.util.ServiceLoader}; has a public constructor without parameters. */
+/**
+ * Opens sites of one kind. Found by {@link java.util.ServiceLoader}; has a public constructor without parameters.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public interface SiteProvider {
     /** What its addresses begin with, without the colon. */
     String scheme();

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * and no program opens it for writing. Whatever is interrupted can be repeated, and goes on where it was.
  *
  * <p>Methods throw a {@link StoreException} if they cannot do their work. For one thread at a time.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Standby implements AutoCloseable {
     private static final String AS_IT_IS = "go on with what the standby has: reknit takeover --as-is";

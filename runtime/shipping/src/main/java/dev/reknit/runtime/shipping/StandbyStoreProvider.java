@@ -20,7 +20,11 @@ import dev.reknit.runtime.store.StoreView;
 import java.io.IOException;
 import java.util.Set;
 
-/** Opens what was shipped to a site for reading: objects are as they were then, and nothing is saved. */
+/**
+ * Opens what was shipped to a site for reading: objects are as they were then, and nothing is saved.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class StandbyStoreProvider implements StoreProvider {
     /** Called by {@link Stores}. */
     public StandbyStoreProvider() {}

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds what a collection has that its copy has not, by identity: elements, keys, and values. A collection that logs its changes would have told of
  * each of these, too, and perhaps of more; so if two processes tell of equally many, they tell of the same.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Additions {
     /** Exactly these: to read them runs no code of the application, and they are not made for several threads. */

@@ -6,7 +6,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 
-/** Rolls back the alternate of a checkpointed method when it fails, or its result is not accepted. */
+/**
+ * Rolls back the alternate of a checkpointed method when it fails, or its result is not accepted.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class AlternateScope implements StandInScope {
     /** For the runtime, which knows it by name. */
     public AlternateScope() {}

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.state;
 
-/** What the caller of a method learns of the calls that others have made on its object before. */
+/**
+ * What the caller of a method learns of the calls that others have made on its object before.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public enum Answer {
     /** It must not rest on one that is not safe: the call has failed, is atomic, or its method has a {@code @Checkpointed} of its own. */
     SAFE,

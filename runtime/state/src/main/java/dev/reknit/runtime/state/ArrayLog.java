@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What woven code calls before it writes to an array, or hands one to code that is not woven. An
  * array or an index for which the write itself will throw is passed over.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class ArrayLog {
     static final Undo ELEMENT = new ElementUndo();

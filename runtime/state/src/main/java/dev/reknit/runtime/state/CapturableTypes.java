@@ -4,6 +4,8 @@ package dev.reknit.runtime.state;
  * What becomes of instances of a class when the state of an object is captured, as far as the
  * class's name tells. Read from the same table as capturing itself, so that the weaver refuses what
  * would fail.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class CapturableTypes {
     private CapturableTypes() {}

@@ -5,7 +5,11 @@ import java.lang.invoke.CallSite;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
-/** Gives a class that was woven after it was loaded its checkpoint gates; see {@link CallSites}. */
+/**
+ * Gives a class that was woven after it was loaded its checkpoint gates; see {@link CallSites}.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
 public final class CheckpointCallSites {
     private CheckpointCallSites() {}
 

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a scope has to do about an object that it comes upon: nothing, because the object does not
  * change or logs its own changes, or copy it.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class CopyRules {
     private static final ClassValue<Boolean> COPIED = new ClassValue<>() {

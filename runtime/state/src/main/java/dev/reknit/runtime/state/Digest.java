@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes of values that are the same in every process: of texts, numbers, constants and dates what they are, of everything else that
  * it is there. Mixing is that of Stafford's 13th variant of MurmurHash3's finalizer.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Digest {
     private static final long SOMETHING = 1;

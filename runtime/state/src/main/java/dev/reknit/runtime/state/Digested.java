@@ -1,6 +1,10 @@
 package dev.reknit.runtime.state;
 
-/** Which entries of an {@link UndoLog} a hash of them is made of. */
+/**
+ * Which entries of an {@link UndoLog} a hash of them is made of.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public enum Digested {
     /** Those of fields and arrays, which are the same whenever the same is done. */
     FIELDS,

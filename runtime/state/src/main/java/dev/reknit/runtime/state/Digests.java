@@ -1,6 +1,10 @@
 package dev.reknit.runtime.state;
 
-/** Two hashes of what a call did, to be used again and again. For one thread. */
+/**
+ * Two hashes of what a call did, to be used again and again. For one thread.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Digests {
     private long fields;
     private long collections;

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * come later are locked as they come.
  *
  * <p>For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public abstract class HeldLocks {
     private static final ClassValue<Boolean> HAS_STATE = new ClassValue<>() {

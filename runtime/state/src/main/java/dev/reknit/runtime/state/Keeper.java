@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A write and the watching of its object race: the write may be seen by nobody if it is made while the object is read. Who reads objects that it has
  * just begun to watch therefore reads them once more, later. A write that comes later than that is told: the mark is volatile, so no compiler looks at
  * it before a loop in place of each time.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public abstract class Keeper {
     private static final int NUMBER_BITS = 35;

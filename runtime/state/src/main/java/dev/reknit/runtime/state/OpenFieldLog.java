@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The barriers of fields that log nothing, such as public or inherited ones; called by woven code. They act on objects that bear a {@link Keeper}'s mark. A part
  * of a durable object may come to the code by a way that no other barrier sees, as from a transient index.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class OpenFieldLog {
     private OpenFieldLog() {}

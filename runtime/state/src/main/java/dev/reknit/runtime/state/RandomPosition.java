@@ -17,6 +17,7 @@ import java.util.Random;
  * @param seed what the generator has, there
  * @param waits whether a number waits
  * @param steps how many to take from there
+ * @hidden Internal; not part of the API.
  */
 public record RandomPosition(long seed, boolean waits, int steps) {
     private static final long MULTIPLIER = 0x5DEECE66DL;

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
  * One call of a checkpointed method, from its entry to its end. Exactly one of the methods that end it is
  * called, once, on the thread that {@linkplain CheckpointGate#open opened} the scope; none of them
  * throws, but for those of calls that returned on an object which may not be changed any more: what they changed is taken back then.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public abstract class Scope {
     /** The scope of a call that is not guarded. */

@@ -2,7 +2,11 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.PackageOpener;
 
-/** Passes on what is open to the module {@code dev.reknit.state}. */
+/**
+ * Passes on what is open to the module {@code dev.reknit.state}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class StateOpener implements PackageOpener {
     /** For {@link java.util.ServiceLoader}. */
     public StateOpener() {}

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each class of an object's class hierarchy is a level of its own, with a stamp and code for its
  * own fields; of the methods below, that of the lowest class is called, and hands on to the ones
  * above.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public interface Tracked {
     /**

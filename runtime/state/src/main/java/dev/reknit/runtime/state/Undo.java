@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
  * How one kind of entry in an {@link UndoLog} is taken back. Entries hold what was there <em>before</em>
  * a change and are written before it is made, so taking one back twice, or one whose change never
  * happened, does no harm. Without state, safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public abstract class Undo {
     // What each kind answers is asked once: these are looked at for each entry of each journaled call.

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For monitors and other locks the JVM is asked. It is asked for one thread after the other, and they may have gone on meanwhile. But who waits
  * for a thread that waits for ever does so, too. So a circle that is found again and again, as often as it is long, is there to stay.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Waiter implements AutoCloseable {
     /** By the numbers of threads. */

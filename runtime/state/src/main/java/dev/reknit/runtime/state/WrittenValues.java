@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Is told what a thread puts in the place of the old values that its {@link UndoLog} has. Collections tell while they are changed, once the log
  * {@linkplain UndoLog#beginRepeatable was asked}; fields and arrays are {@linkplain UndoLog#digestSince(int, int, Digests, WrittenValues) looked at afterwards}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface WrittenValues {
     /** A collection gets an element, a key or a value; one that was copied has got it. */

@@ -3,7 +3,12 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.util.List;
 
-/** What a backup repository keeps in its folder, beside each other: files of records, like snapshots, each of which can be read by itself. */
+/**
+ * What a backup repository keeps in its folder, beside each other: files of records, like snapshots, each of which can
+ * be read by itself.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public enum BackupFile {
     /** Pieces of files; its last record says where each stands. */
     PACK(FileHeader.Kind.PACK),

@@ -6,7 +6,11 @@ import java.time.Instant;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one file of a backup repository, record by record, in any order. For one thread. */
+/**
+ * Reads one file of a backup repository, record by record, in any order. For one thread.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class BackupFileReader implements AutoCloseable {
     private final String place;
     private final DataFile file;

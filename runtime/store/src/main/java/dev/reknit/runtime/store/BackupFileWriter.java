@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes one file of a backup repository. It has its name when all of it is safe; what was not {@linkplain #finish finished} is gone when it is closed,
  * or worthless after a crash. For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class BackupFileWriter implements AutoCloseable {
     private final Folder folder;

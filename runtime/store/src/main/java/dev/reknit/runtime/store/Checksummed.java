@@ -9,7 +9,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** A small document that is read as a whole: one byte for the version of its format, the content, and a CRC32C of both. */
+/**
+ * A small document that is read as a whole: one byte for the version of its format, the content, and a CRC32C of both.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Checksummed {
     private static final int VERSION = 1;
 

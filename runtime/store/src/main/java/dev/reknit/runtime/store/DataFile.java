@@ -3,7 +3,12 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file of a {@link Folder}. Safe for use by several threads; an interrupt of the calling thread changes nothing. */
+/**
+ * An open file of a {@link Folder}. Safe for use by several threads; an interrupt of the calling thread changes
+ * nothing.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public interface DataFile extends AutoCloseable {
     /**
      * Writes all that remains in the buffer, which has no remainder afterwards. The file grows where needed; what was never

@@ -12,6 +12,8 @@ import java.util.List;
  *
  * <p>Safe for use by several threads. An interrupt of the calling thread changes nothing. {@code toString} says where the
  * folder is, for messages.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Folder extends AutoCloseable {
     /**

@@ -7,6 +7,8 @@ import java.util.Map;
 /**
  * Finds folders of stores that are on no disk, for the command line. Found by {@link java.util.ServiceLoader}; has a public constructor without
  * parameters.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface FolderLocator {
     /** Whether a text is for this one, such as {@code jdbc:postgresql://localhost/shop#default}. */

@@ -5,7 +5,11 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Opens stores in folders. */
+/**
+ * Opens stores in folders.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class FolderStoreProvider implements StoreProvider {
     static final String TYPE = "folder";
 

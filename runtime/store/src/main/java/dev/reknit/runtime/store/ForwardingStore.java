@@ -4,7 +4,11 @@ import dev.reknit.Durability;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A store that leaves to another one all that a subclass does not do itself. */
+/**
+ * A store that leaves to another one all that a subclass does not do itself.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public abstract class ForwardingStore implements Store {
     /** The other one. */
     protected final Store store;

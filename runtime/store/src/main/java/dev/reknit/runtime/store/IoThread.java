@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * A thread that touches files and cannot be interrupted: a {@link java.nio.channels.FileChannel} is closed, for everybody, when
  * a thread is interrupted in it. Threads of the application have their file operations done by one of these, which takes a change of threads for each;
  * on a thread of this kind they are done at once.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class IoThread extends Thread {
     private static final long IDLE_SECONDS = 5;

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Asked whenever a file of the store is begun or opened, by several threads. What it throws while the log goes on to a new
  * file ends the store. {@code toString} says where the keys are from, for messages; never what they are.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface KeyProvider {
     /** The id of the key that new files are encrypted with: 1 to 63 bytes in UTF-8, not secret. */

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * record to record, but for each orderly closing, which takes one.
  *
  * <p>Safe for use by several threads. An interrupt changes nothing: a thread that waits goes on waiting, with its interrupt kept.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Log implements AutoCloseable {
     private final Folder folder;

@@ -13,6 +13,8 @@ import java.util.zip.CRC32C;
 /**
  * Follows a log that is being written, and tells how far its segments are filled. Each record is read and checked once;
  * no keys are needed. For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class LogCursor {
     private static final int WINDOW = 16 << 10;

@@ -1,6 +1,10 @@
 package dev.reknit.runtime.store;
 
-/** What becomes of objects whose store has ended. In neither case is anything lost that was acknowledged before. */
+/**
+ * What becomes of objects whose store has ended. In neither case is anything lost that was acknowledged before.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public enum OnFailure {
     /** Calls that need the store fail. */
     FAIL,

@@ -9,6 +9,8 @@ import java.util.zip.Deflater;
 /**
  * The data of a record on its way into a {@link BackupFileWriter}: compressed where that makes it smaller. Made by any thread, so that several can
  * compress for one file.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class PackedRecord {
     /** Shorter ones are left as they are. */

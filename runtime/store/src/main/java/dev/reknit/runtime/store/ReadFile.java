@@ -3,7 +3,11 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A file that nobody changes. */
+/**
+ * A file that nobody changes.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public abstract class ReadFile implements DataFile {
     @Override
     public final void write(long position, ByteBuffer data) throws IOException {

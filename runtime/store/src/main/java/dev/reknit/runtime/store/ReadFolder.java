@@ -2,7 +2,11 @@ package dev.reknit.runtime.store;
 
 import java.io.IOException;
 
-/** A folder that nobody changes. */
+/**
+ * A folder that nobody changes.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public abstract class ReadFolder implements Folder {
     static IOException refused() {
         return new IOException("it is open for reading only");

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 /**
  * A folder on a disk that is only looked at: nothing in it is changed, and no lock is taken, so another process may have it open. A folder
  * that is not there is empty. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ReadOnlyFolder extends ReadFolder {
     private final Path path;

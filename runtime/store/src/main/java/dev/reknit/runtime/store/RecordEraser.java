@@ -3,7 +3,11 @@ package dev.reknit.runtime.store;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Says what is to be left of records of a log. May be asked several times about one, and has to say the same. */
+/**
+ * Says what is to be left of records of a log. May be asked several times about one, and has to say the same.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 @FunctionalInterface
 public interface RecordEraser {
     /**

@@ -2,7 +2,11 @@ package dev.reknit.runtime.store;
 
 import java.nio.ByteBuffer;
 
-/** Takes the records of a log in their order. */
+/**
+ * Takes the records of a log in their order.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 @FunctionalInterface
 public interface RecordReader {
     /**

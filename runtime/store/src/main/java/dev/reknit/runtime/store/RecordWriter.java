@@ -2,7 +2,11 @@ package dev.reknit.runtime.store;
 
 import java.nio.ByteBuffer;
 
-/** Writes the data of one record straight into the batch that goes to the disk. */
+/**
+ * Writes the data of one record straight into the batch that goes to the disk.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 @FunctionalInterface
 public interface RecordWriter {
     /**

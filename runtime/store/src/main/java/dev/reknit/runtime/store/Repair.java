@@ -13,6 +13,8 @@ import java.util.Objects;
  * tells what the damaged part told, only that part, and else what is behind the damage. Nothing is deleted: files that are given
  * up, and copies of those that are cut off, stay in the folder, with {@value #ASIDE} behind their names. Can be stopped at any
  * point and begun again. A torn end is left to the opening.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Repair {
     static final String ASIDE = ".damaged";

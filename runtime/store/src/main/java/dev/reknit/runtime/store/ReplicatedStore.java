@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A place where several processes have the same objects at the same time: each makes every journaled call, in one order. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface ReplicatedStore extends AutoCloseable {
     /** How the name of a member's folder begins, within that of its store. */

@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Files in folders that several processes write to without a lock. To be used on an {@link IoThread}. */
+/**
+ * Files in folders that several processes write to without a lock. To be used on an {@link IoThread}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class SharedFiles {
     private SharedFiles() {}
 

@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A place where each object has a store of its own, so that several processes use it together: an object belongs to one of them at a time. Safe for use
  * by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface SharedStore extends AutoCloseable {
     /**

@@ -9,6 +9,7 @@ import java.time.Instant;
  * @param position the last record of the log whose effect is in it; 0 for none
  * @param created when its writing began
  * @param bytes how much room it takes
+ * @apiNote SPI, for authors of extensions.
  */
 public record Snapshot(long number, long position, Instant created, long bytes) {
     static final String SUFFIX = ".snapshot";

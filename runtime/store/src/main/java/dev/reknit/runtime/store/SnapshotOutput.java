@@ -1,6 +1,10 @@
 package dev.reknit.runtime.store;
 
-/** Takes the records of one snapshot. For one thread. */
+/**
+ * Takes the records of one snapshot. For one thread.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
 public interface SnapshotOutput {
     /**
      * Adds a record.

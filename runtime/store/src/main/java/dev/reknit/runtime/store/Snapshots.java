@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failure to write one leaves the others, and a next one can be tried. Safe for use by several threads; one snapshot is
  * written at a time.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Snapshots {
     private final Folder folder;

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use by several threads. An interrupt changes nothing: a thread that waits goes on waiting, with its interrupt kept.
  * {@code toString} says where the store is, for messages.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface Store extends AutoCloseable {
     /**

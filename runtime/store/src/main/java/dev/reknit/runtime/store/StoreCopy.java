@@ -18,6 +18,8 @@ import java.util.concurrent.locks.LockSupport;
  * acknowledged when the copying began is in the copy.
  *
  * <p>Segments get their headers last. So a copy that was not finished is damaged for everybody who looks at it.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class StoreCopy {
     private static final int CHUNK = 1 << 20;

@@ -2,7 +2,11 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
 
-/** Adds to stores of any type what is configured for them. Has a public constructor without parameters. */
+/**
+ * Adds to stores of any type what is configured for them. Has a public constructor without parameters.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface StoreDecorator {
     /**
      * Checks the settings before the store is opened, so that a mistake creates nothing.

@@ -13,7 +13,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a store, for those who keep them elsewhere. */
+/**
+ * The files of a store, for those who keep them elsewhere.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class StoreFiles {
     /** Each pass takes what is new; the last one has to be quicker than the store's next checkpoint. */
     private static final int MOST_PASSES = 500;

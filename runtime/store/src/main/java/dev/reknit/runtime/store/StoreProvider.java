@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens stores of one type as they are configured. Found by {@link java.util.ServiceLoader}; has a public constructor without
  * parameters.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface StoreProvider {
     /** What {@code reknit.store.<name>.type} says to mean this one; {@code folder} is taken. */
@@ -28,6 +30,7 @@ public interface StoreProvider {
      * @return null if it is configured for one process at a time
      * @throws IllegalArgumentException if a setting is not allowed
      * @throws StoreException if it cannot be opened
+     * @hidden Internal; not part of the API.
      */
     default @Nullable SharedStore share(StoreSettings settings) {
         return null;
@@ -39,6 +42,7 @@ public interface StoreProvider {
      * @return null if it is configured for one process at a time
      * @throws IllegalArgumentException if a setting is not allowed
      * @throws StoreException if it cannot be opened
+     * @hidden Internal; not part of the API.
      */
     default @Nullable ReplicatedStore replicate(StoreSettings settings) {
         return null;

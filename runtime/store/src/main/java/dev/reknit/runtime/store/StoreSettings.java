@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is configured for one store, by the last words of the keys: {@code folder} for {@code reknit.store.<name>.folder}. Each
  * method takes a word and what holds if nothing is set, and throws {@link SettingException} if what is set is not allowed. Immutable.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public final class StoreSettings {
     private static final String PREFIX = "reknit.store.";

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A store in a folder as it was when it was looked at, for reading: a store that has ended from the beginning. Nothing is changed; where
  * another process writes, what it had not finished is not seen. Of a damaged log, what is before the damage can be read.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class StoreView implements Store {
     /** How often it is looked at anew when a file vanishes. */

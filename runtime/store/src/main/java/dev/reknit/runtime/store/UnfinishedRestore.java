@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The folder of a store while a restore writes into it. Everybody else sees a first segment there that is none, and refuses the store: so no program
  * goes on from a part of it, wherever the restore is interrupted.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class UnfinishedRestore implements Folder {
     /** "RKNITRST". */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param last the last position behind which the first flaw of the log begins, or the log ends
  * @param snapshots those that are whole, rising
  * @param flaws what is wrong, in the order of the files' names; empty if all is well
+ * @hidden Internal; not part of the API.
  */
 public record Verification(long first, long last, List<Snapshot> snapshots, List<Flaw> flaws) {
     /**

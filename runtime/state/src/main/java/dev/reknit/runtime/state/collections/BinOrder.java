@@ -3,6 +3,8 @@ package dev.reknit.runtime.state.collections;
 /**
  * The order of the keys within a bin of a {@link java.util.HashMap} depends on how they came there: {@code put} adds behind the others, {@code merge} and its like
  * before them. The changed keys alone do not tell that, so a small table that has got a key is saved whole.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class BinOrder {
     /** A larger one is not worth that. */

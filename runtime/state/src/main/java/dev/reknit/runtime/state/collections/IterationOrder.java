@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Says whether a hash table has a <i>steady</i> iteration order: one that it has again in another process, which has read it from a store and made the same
  * changes. A call that goes through another one may do something else when it is run again, so its {@link WrittenValues} are told.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class IterationOrder {
     /** A bin that is to get more keys becomes a tree, or has the table grow. */

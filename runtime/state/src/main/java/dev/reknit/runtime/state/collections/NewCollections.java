@@ -11,6 +11,8 @@ import java.util.LinkedHashSet;
 /**
  * Creates tracked collections where woven code creates them otherwise than by a constructor, and linked ones that fit the running Java: since Java 21
  * they have methods whose types older versions do not have, so there is another twin for it, which code that was woven for an older version cannot name.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class NewCollections {
     private static final int JAVA_WITH_SEQUENCED = 21;

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds what an object of the JDK is laid over, such as {@link Collections#unmodifiableList} over a list. Its fields are closed to reflection, but a
  * stream that objects are written to is asked about each that they refer to, and may put another in its place. Nothing is written.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Shown extends ObjectOutputStream {
     private static final ThreadLocal<Boolean> ASKED = ThreadLocal.withInitial(() -> false);

@@ -10,6 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * How long the table of a {@link java.util.HashMap} is, which the map does not tell: its iteration order depends on it, so a map that is read from a
  * store needs a table of the same length. A length of 0 is that of a map that has no table yet; one that was asked for and not made yet is
  * negative. Only for the usual load.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class TableLength {
     static final float LOAD = 0.75f;

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * them there. Of a change of one bit that bit is logged, of a range the range's bits, of all their
  * words. A range can be put back only run by run, so one that is much of the set is logged
  * as all.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedBitSet extends BitSet implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1;

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> the type of keys
  * @param <V> the type of values
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> implements TrackedCollection {
     private static final long serialVersionUID = 1L;

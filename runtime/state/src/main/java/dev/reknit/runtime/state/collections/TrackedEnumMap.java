@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> the enum of the keys
  * @param <V> the type of values
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedEnumMap<K extends Enum<K>, V extends @Nullable Object> extends EnumMap<K, V>
         implements TrackedCollection, Marked {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> the type of keys
  * @param <V> the type of values
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullable Object> extends HashMap<K, V>
         implements TrackedCollection, Marked {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * serialized as a {@code HashSet}.
  *
  * @param <E> the type of elements
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1L;

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> keys
  * @param <V> values
+ * @hidden Linkage for woven code; not part of the API.
  */
 public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1L;

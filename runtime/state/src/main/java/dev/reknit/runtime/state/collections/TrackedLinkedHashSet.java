@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Extended by {@code SequencedLinkedHashSet} only.
  *
  * @param <E> elements
+ * @hidden Linkage for woven code; not part of the API.
  */
 public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1L;

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> keys
  * @param <V> values
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1L;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * floor}, is logged before it is touched.
  *
  * @param <E> elements
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1L;

@@ -18,6 +18,7 @@ import java.util.function.Function;
  *
  * @param <K> keys
  * @param <V> values
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class SequencedLinkedHashMap<K, V> extends TrackedLinkedHashMap<K, V> implements SequencedMap<K, V> {
     private static final long serialVersionUID = 1L;

@@ -10,6 +10,7 @@ import java.util.SequencedSet;
  * compiled for Java 21 or later has it in place of the other.
  *
  * @param <E> elements
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class SequencedLinkedHashSet<E> extends TrackedLinkedHashSet<E> implements SequencedSet<E> {
     private static final long serialVersionUID = 1L;
