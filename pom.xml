@@ -57,8 +57,8 @@
         <reknit.slow>false</reknit.slow>
         <!-- JVMs that share the tests of a module with many. In the long form one has the machine to itself. -->
         <test.jvms>2</test.jvms>
-        <!-- Tests are over before the second compiler pays; it would double the time. -->
-        <test.jvm.options>-XX:TieredStopAtLevel=1</test.jvm.options>
+        <!-- Tests end before the second compiler or a concurrent collector pays. -Pslow uses both. -->
+        <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.options>
 
         <!-- What a program carries. -->
         <aspectj.version>1.9.27</aspectj.version>
@@ -532,6 +532,7 @@
                 </property>
             </activation>
             <modules>
+                <module>api</module>
                 <module>runtime/tests</module>
                 <module>scenarios</module>
                 <module>samples</module>

@@ -14,7 +14,7 @@ class BomTest {
     private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(.*?)</artifactId>");
     private static final Pattern VERSION = Pattern.compile("<revision>(.*?)</revision>");
     private static final List<String> NOT_PUBLISHED =
-            List.of("runtime/tests/", "scenarios/", "samples/", "benchmarks/", "stress/");
+            List.of("api/", "runtime/tests/", "scenarios/", "samples/", "benchmarks/", "stress/");
 
     private static String pom(String path) {
         return House.sources("pom.xml").stream()
@@ -40,7 +40,7 @@ class BomTest {
                         || each.path().startsWith("distribution/"))
                 .map(each -> first(ARTIFACT, PARENT.matcher(each.text()).replaceFirst("")))
                 .toList();
-        String managed = pom("bom/pom.xml").replaceFirst("(?s)^.*<dependencyManagement>", "");
+        String managed = pom("bom/pom.xml").replaceAll("(?s)^.*<dependencyManagement>|<build>.*", "");
         Stream<String> inIt = ARTIFACT.matcher(managed).results().map(each -> each.group(1));
 
         assertThat(inIt.distinct()).containsExactlyInAnyOrderElementsOf(published);

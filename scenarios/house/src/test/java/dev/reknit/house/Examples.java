@@ -86,6 +86,11 @@ final class Examples {
                 .map(each -> new Code(page, head + each));
     }
 
+    /** Returns a {@code module-info.java} with the given declaration. */
+    static JavaFileObject descriptor(String declaration) {
+        return new Code("module", declaration);
+    }
+
     List<Program> programs() {
         return programs;
     }
@@ -106,7 +111,7 @@ final class Examples {
         /** Public classes may stand in any block. */
         @Override
         public boolean isNameCompatible(String simpleName, Kind kind) {
-            return !simpleName.endsWith("-info");
+            return code.startsWith("module ") ? simpleName.equals("module-info") : !simpleName.endsWith("-info");
         }
     }
 }

@@ -13,8 +13,11 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaFileObject;
 import javax.tools.ToolProvider;
@@ -30,18 +33,24 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** The Java blocks of the pages compile and are woven; tests succeed, and programs print what the page says. */
 class ExamplesTest {
+    private static final Pattern MODULE = Pattern.compile(
+            "/(reknit-|runtime/)(policies|state|store|backup|shipping|durable)/|annotations/|/caffeine/|/slf4j-api/");
     private static final Pattern RULES = Pattern.compile("(?ms)^```rules\\n(.*?)^```$");
+
+    private final List<Examples> pages = House.sources(".md").stream()
+            .filter(each -> each.path().startsWith("docs/"))
+            .map(Examples::new)
+            .toList();
 
     @TempDir
     Path folder;
 
     @Test
     void examples_compileAndDoWhatThePagesSay() throws Exception {
-        List<Examples> pages = House.sources(".md").stream()
-                .filter(each -> each.path().startsWith("docs/"))
-                .map(Examples::new)
-                .toList();
-        Path woven = weave(compile(pages.stream().flatMap(Examples::sources).toList()));
+        Path classes = compile(pages.stream().flatMap(Examples::sources));
+        assertThat(ApiBoundary.usedByClasses(classes)).isNotEmpty().allMatch(ApiBoundary::isDocumented);
+        Path woven = weave(classes);
+        assertThat(ApiBoundary.usedByClasses(woven)).allMatch(ApiBoundary::isListed);
         test(woven);
         List<Program> programs =
                 pages.stream().flatMap(each -> each.programs().stream()).toList();
@@ -55,6 +64,27 @@ class ExamplesTest {
                     .isEqualTo(each.prints());
         }
         all.assertAll();
+    }
+
+    /** The test libraries stay on the class path, as they do under Surefire. */
+    @Test
+    void examples_compileInANamedModule() throws IOException {
+        Map<Boolean, String> byModulePath = Stream.of(
+                        System.getProperty("java.class.path").split(File.pathSeparator))
+                .collect(Collectors.partitioningBy(
+                        each -> MODULE.matcher(each.replace(File.separatorChar, '/'))
+                                .find(),
+                        Collectors.joining(File.pathSeparator)));
+        JavaFileObject descriptor =
+                Examples.descriptor("module manual { requires dev.reknit.durable; requires java.se; }");
+
+        Path classes = compile(
+                Stream.concat(Stream.of(descriptor), pages.stream().flatMap(Examples::sources)),
+                "--module-path=" + byModulePath.get(true),
+                "--class-path=" + byModulePath.get(false),
+                "--add-reads=manual=ALL-UNNAMED");
+
+        assertThat(classes.resolve("module-info.class")).exists();
     }
 
     @Test
@@ -91,13 +121,14 @@ class ExamplesTest {
                 .isEmpty();
     }
 
-    private Path compile(List<JavaFileObject> sources) throws IOException {
+    private Path compile(Stream<JavaFileObject> sources, String... more) throws IOException {
         Path classes = Files.createDirectory(folder.resolve("classes"));
         StringWriter errors = new StringWriter();
-        List<String> options =
-                List.of("-d", classes.toString(), "-proc:none", "-parameters", "-Xlint:-options", "--release", "17");
+        List<String> options = new ArrayList<>(
+                List.of("-d", classes.toString(), "-proc:none", "-parameters", "-Xlint:-options", "--release", "17"));
+        options.addAll(List.of(more));
         boolean compiled = ToolProvider.getSystemJavaCompiler()
-                .getTask(errors, null, null, options, null, sources)
+                .getTask(errors, null, null, options, null, sources.toList())
                 .call();
         assertThat(compiled).as(errors.toString()).isTrue();
         return classes;

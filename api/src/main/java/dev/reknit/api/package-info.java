@@ -1,0 +1,5 @@
+/** The list of supported types and the baselines of the compatibility check. Start reading at {@link SupportedTypes}. */
+@NullMarked
+package dev.reknit.api;
+
+import org.jspecify.annotations.NullMarked;

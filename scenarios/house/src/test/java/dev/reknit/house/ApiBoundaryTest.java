@@ -1,0 +1,80 @@
+package dev.reknit.house;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.api.SupportedTypes.Tier;
+import dev.reknit.house.House.Source;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+
+/** Javadoc, samples and woven code agree with {@code api/types.txt}. {@link ExamplesTest} checks the manual. */
+class ApiBoundaryTest {
+    private static final List<Source> JAVA = House.sources(".java");
+    private static final Pattern LIBRARY =
+            Pattern.compile("(annotations|testkit|(runtime|extensions)/[^/]+)/src/main/.*|weaver/.*/ReknitPlugin.java");
+    private static final Map<Tier, String> TAGS =
+            Map.of(Tier.SPI, "@apiNote SPI", Tier.LINKAGE, "@hidden Linkage", Tier.INTERNAL, "@hidden Internal");
+
+    /** The public types that javadoc would show without a tag, by qualified name. */
+    private static Map<String, Source> exportedTypes() {
+        String descriptors = JAVA.stream()
+                .filter(each -> each.name().equals("module-info.java"))
+                .map(Source::text)
+                .collect(Collectors.joining());
+        return JAVA.stream()
+                .filter(each ->
+                        LIBRARY.matcher(each.path()).matches() && each.text().contains("\npublic "))
+                .filter(each -> !each.path().startsWith("runtime/")
+                        || descriptors.contains("exports " + nameOf(each).replaceFirst("\\.\\w+$", ";")))
+                .collect(Collectors.toMap(ApiBoundaryTest::nameOf, each -> each));
+    }
+
+    private static String nameOf(Source type) {
+        return type.path().replaceFirst(".*/(dev/reknit/.*)\\.java", "$1").replace('/', '.');
+    }
+
+    @Test
+    void listedTypes_existAndAreExported() {
+        assertThat(ApiBoundary.TYPES.tiers().keySet())
+                .isNotEmpty()
+                .isSubsetOf(exportedTypes().keySet());
+    }
+
+    @Test
+    void exportedTypes_haveTheJavadocTagOfTheirTier() {
+        SoftAssertions all = new SoftAssertions();
+        exportedTypes().forEach((name, source) -> {
+            String head = source.text().substring(0, source.text().indexOf("\npublic "));
+            Tier tagged = TAGS.keySet().stream()
+                    .filter(each -> head.contains(TAGS.get(each)))
+                    .findFirst()
+                    .orElse(Tier.API);
+            all.assertThat(tagged)
+                    .as("tier of %s by its javadoc tag; correct api/types.txt or the tag (%s)", name, TAGS)
+                    .isEqualTo(ApiBoundary.TYPES.tierOf(name));
+        });
+        all.assertAll();
+    }
+
+    @Test
+    void samples_useOnlyApiAndSpi() {
+        assertThat(JAVA.stream()
+                        .filter(each -> each.path().startsWith("samples/"))
+                        .flatMap(each -> ApiBoundary.usedBySource(each.text()))
+                        .distinct())
+                .contains("dev/reknit/Retry")
+                .allMatch(ApiBoundary::isDocumented);
+    }
+
+    @Test
+    void wovenClasses_linkOnlyToListedTypes() throws IOException {
+        assertThat(ApiBoundary.usedByClasses(House.root().resolve("scenarios/by-maven-plugin/target/classes")))
+                .contains("dev/reknit/runtime/Gate", "dev/reknit/runtime/journal/JournalGate")
+                .allMatch(ApiBoundary::isListed);
+    }
+}
