@@ -3,12 +3,12 @@ import dev.reknit.Journaled;
 import dev.reknit.Retry;
 import java.io.IOException;
 
-@Checkpointed // its objects are there again in the next process
+@Checkpointed // the next process recovers the object
 public class Visits {
     private static int calls;
     private int count;
 
-    @Journaled // on the disk when it returns
+    @Journaled // durable when it returns
     int next() {
         return ++count;
     }
