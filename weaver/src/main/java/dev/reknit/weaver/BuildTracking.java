@@ -1,5 +1,14 @@
 package dev.reknit.weaver;
 
+import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.Map;
+import java.nio.file.Path;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.io.File;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.ClassIndex;
@@ -18,9 +27,17 @@ final class BuildTracking implements TrackingDecisions.Scope {
     private final ClassIndex index;
     private final TrackingDecisions ownership;
     private final Weaver weaver;
+    private final @Nullable Path folder;
     private @Nullable Survey survey;
+    private @Nullable String firstSkipped;
 
-    BuildTracking(ClassIndex index) {
+    /**
+     * Starts the survey of a build.
+     *
+     * @param folder holds all compiled classes, including those that the engine skips; null if it skips none
+     */
+    BuildTracking(ClassIndex index, @Nullable Path folder) {
+        this.folder = folder;
         this.index = index;
         this.ownership = new TrackingDecisions(index, this);
         this.weaver = Weaver.standard().with(ownership);
@@ -83,11 +100,54 @@ final class BuildTracking implements TrackingDecisions.Scope {
         return woven.isEmpty() || declared.reads(part) ? null : part;
     }
 
+    /** Returns the name of a class that needs weaving and that the engine skips; null if there is none. */
+    synchronized @Nullable String skipped() {
+        finish();
+        return firstSkipped;
+    }
+
     private synchronized void finish() {
-        if (survey != null) {
-            survey.finish();
+        Survey open = survey;
+        if (open != null) {
+            Map<String, byte[]> skipped = folder == null ? Map.of() : skippedIn(folder);
+            skipped.forEach(this::add);
+            open.finish();
             survey = null;
+            firstSkipped = skipped.entrySet().stream()
+                    .filter(each -> needsWeaving(each.getKey(), each.getValue()))
+                    .map(each -> each.getKey().replace('/', '.'))
+                    .findFirst()
+                    .orElse(null);
         }
+    }
+
+    /** Reads the class files that the engine has not passed to the plugin, by internal name. */
+    private Map<String, byte[]> skippedIn(Path classes) {
+        Map<String, byte[]> skipped = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(classes, FileVisitOption.FOLLOW_LINKS)) {
+            for (Path each : files.toList()) {
+                String path = classes.relativize(each).toString().replace(File.separatorChar, '/');
+                if (path.endsWith(".class") && !path.endsWith("-info.class") && !path.startsWith("META-INF/")) {
+                    String name = path.substring(0, path.lastIndexOf('.'));
+                    if (!names.contains(name)) {
+                        skipped.put(name, Files.readAllBytes(each));
+                    }
+                }
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException("cannot read the class files in " + classes, failure);
+        }
+        return skipped;
+    }
+
+    /** A class that was woven in place needs nothing, as long as it still fits the others. */
+    private boolean needsWeaving(String name, byte[] classFile) {
+        if (!weaver.mayConcern(classFile, index::passesOnAnnotations) && weaver.letPass(name)) {
+            return false;
+        }
+        Weaving weaving = weaver.weave(classFile, index);
+        return weaving.classFile() != null
+                || weaving.report().problems().stream().anyMatch(each -> each.severity() == Severity.ERROR);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.reknit.weaver;
 
+import net.bytebuddy.build.BuildLogger;
+import java.nio.file.Path;
+import java.io.File;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -41,8 +44,27 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
 
     private @Nullable BuildTracking tracking;
 
-    /** For Byte Buddy's engine. */
-    public ReknitPlugin() {}
+    private final @Nullable Path folder;
+    private final BuildLogger log;
+
+    /** Creates a plugin for an engine that passes it every class of the build. */
+    public ReknitPlugin() {
+        folder = null;
+        log = BuildLogger.NoOp.INSTANCE;
+    }
+
+    /**
+     * Creates a plugin that fails the build if the engine skips a class that needs weaving, as incremental builds do.
+     * Byte Buddy's Maven and Gradle plugins call this constructor.
+     *
+     * @param classes the folder or jar of the compiled classes; a jar is always transformed as a whole
+     * @param log receives the reasons for a failure, because Gradle does not print the plugin's exception
+     */
+    @Plugin.Factory.UsingReflection.Priority(1)
+    public ReknitPlugin(File classes, BuildLogger log) {
+        this.log = log;
+        folder = classes.isDirectory() ? classes.toPath() : null;
+    }
 
     @Override
     public void onPreprocess(TypeDescription type, ClassFileLocator classFiles) {
@@ -55,7 +77,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     private synchronized BuildTracking tracking(ClassFileLocator classFiles) {
         BuildTracking known = tracking;
         if (known == null) {
-            known = new BuildTracking(index(classFiles));
+            known = new BuildTracking(index(classFiles), folder);
             tracking = known;
         }
         return known;
@@ -71,6 +93,13 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
 
     @Override
     public boolean matches(TypeDescription type) {
+        BuildTracking tracking = tracking();
+        String skipped = tracking == null ? null : tracking.skipped();
+        if (skipped != null) {
+            throw failure("Reknit must weave all classes together, but this incremental build skips " + skipped
+                    + ". With Gradle, set 'incrementalResolver = null' as in docs/gradle.md, and run 'gradle clean'."
+                    + " With Maven, run 'mvn clean', or use reknit-maven-plugin.");
+        }
         return missingIn(type) != null || mentionsReknit(type) || concerns(type.getInternalName());
     }
 
@@ -142,7 +171,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         failOnErrors(weaver.outdated(plan, classFile, nest, index));
         String error = tracking == null ? null : tracking.error(model);
         if (error != null) {
-            throw new IllegalStateException(error);
+            throw failure(error);
         }
         boolean isHelper = weaver.isHelper(model, nest);
         return nest == null && plan.isEmpty() && !isHelper
@@ -159,14 +188,19 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         }
     }
 
-    private static void failOnErrors(List<Problem> problems) {
+    private void failOnErrors(List<Problem> problems) {
         String errors = problems.stream()
                 .filter(each -> each.severity() == Problem.Severity.ERROR)
                 .map(Problem::line)
                 .collect(Collectors.joining("\n"));
         if (!errors.isEmpty()) {
-            throw new IllegalStateException(errors);
+            throw failure(errors);
         }
+    }
+
+    private IllegalStateException failure(String message) {
+        log.error(message);
+        return new IllegalStateException(message);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.reknit.weaver;
 
+import net.bytebuddy.build.BuildLogger;
+import java.io.File;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,6 +69,46 @@ class ReknitPluginTest {
                 .with(ClassFileLocator.ForClassLoader.of(Shop.class.getClassLoader()))
                 .apply(folder.resolve(from).toFile(), into.toFile(), new Plugin.Factory.Simple(new ReknitPlugin()));
         return into;
+    }
+
+    @Test
+    void incrementalBuildSkipsClassThatNeedsWeaving_failsWithTheRemedy() throws IOException {
+        putOwnerAndParts();
+
+        assertThatThrownBy(() -> transformOnly(Late.class, "from"))
+                .hasStackTraceContaining("skips " + ReknitPluginTest.class.getName())
+                .hasStackTraceContaining("incrementalResolver = null");
+    }
+
+    @Test
+    void incrementalBuildSkipsClassesWovenInPlace_weavesTheirPart() throws IOException {
+        putOwnerAndParts();
+        transform("from", "to");
+        put("to", Late.class);
+
+        assertThat(ClassModelReader.whole(transformOnly(Late.class, "to")).isWoven()).isTrue();
+    }
+
+    private void putOwnerAndParts() throws IOException {
+        for (Class<?> each : List.of(ReknitPluginTest.class, Owner.class, Part.class, Late.class)) {
+            put("from", each);
+        }
+    }
+
+    /** Runs the engine as Byte Buddy's build plugins do when one class has changed. */
+    private byte[] transformOnly(Class<?> changed, String from) throws IOException {
+        File classes = folder.resolve(from).toFile();
+        String file = changed.getName().replace('.', '/') + ".class";
+        var source = new Plugin.Engine.Source.Filtering(
+                new Plugin.Engine.Source.ForFolder(classes), each -> each.getName().equals(file));
+        var target = new Plugin.Engine.Target.InMemory();
+        Plugin.Factory plugin = new Plugin.Factory.UsingReflection(ReknitPlugin.class)
+                .with(Plugin.Factory.UsingReflection.ArgumentResolver.ForType.of(File.class, classes))
+.with(Plugin.Factory.UsingReflection.ArgumentResolver.ForType.of(BuildLogger.class, BuildLogger.NoOp.INSTANCE));
+        new Plugin.Engine.Default()
+                .with(ClassFileLocator.ForClassLoader.of(Shop.class.getClassLoader()))
+                .apply(source, target, plugin);
+        return Objects.requireNonNull(target.getStorage().get(file));
     }
 
     @Test
