@@ -67,8 +67,7 @@ final class Recovery implements ReplayListener {
         long start = environment.clock().nanoTime();
 
         try {
-            load();
-            ReplayResult result = replay();
+            ReplayResult result = loadAndReplay();
             if (loaded == null && result.entries() == 0) {
                 durable.unsaved().constructed();
             }
@@ -76,6 +75,21 @@ final class Recovery implements ReplayListener {
         } catch (ReplayException | StateReadException e) {
             throw new StateRecoveryException(
                     durable + " in store " + store + " cannot be recovered: " + e.getMessage(), e);
+        }
+    }
+
+    /** A replay creates objects without decoding them, so their classes are checked afterwards. */
+    private ReplayResult loadAndReplay() {
+        try {
+            load();
+            ReplayResult result = replay();
+            if (result.entries() > 0) {
+                durable.types().checkWoven(self, null);
+            }
+            return result;
+        } catch (ReplayException | StateReadException | StateRecoveryException | LinkageError failure) {
+            durable.types().checkWoven(self, failure);
+            throw failure;
         }
     }
 

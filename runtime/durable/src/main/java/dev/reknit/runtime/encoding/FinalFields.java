@@ -65,7 +65,20 @@ final class FinalFields {
         }
     }
 
-    /** The same of the object itself. */
+    /**
+     * Throws if a final field refers to an object that cannot be filled, although an object was saved for it.
+     * Keeping what the constructor created would discard the saved values.
+     */
+    static void checkStillWoven(Serializer today, Descriptor then) {
+        if (today instanceof RefusedSerializer refused) {
+            throw refused.unreadable();
+        }
+        if (today instanceof CodecSerializer && then.kind() == Kind.OBJECT && !FixedParts.isFixed(then)) {
+            throw UnwovenParts.failure(today.type());
+        }
+    }
+
+    /** As {@link #check}, for the durable object itself. */
     static void checkRoot(Object there, Descriptor then, @Nullable Serializer serializer) {
         if (!fits(there, then, serializer)) {
             String now = there.getClass().getName();

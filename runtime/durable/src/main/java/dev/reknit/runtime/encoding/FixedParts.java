@@ -141,7 +141,7 @@ final class FixedParts {
     /** The objects that something refers to, in the order in which they are written. */
     private static List<Object> held(Consumer<StateWriter> write) {
         List<Object> held = new ArrayList<>();
-        write.accept(new StateWriter(new ClassTable(), new Numbers() {
+        StateWriter to = new StateWriter(new ClassTable(), new Numbers() {
             @Override
             long find(Object object) {
                 held.add(object);
@@ -152,7 +152,15 @@ final class FixedParts {
             long add(Object object) {
                 throw new AssertionError("each has a number");
             }
-        }));
+        });
+        try {
+            write.accept(to);
+        } catch (Refusal refusal) {
+            Class<?> type = refusal.type();
+            throw type != null && UnwovenParts.isUnwoven(type)
+                    ? UnwovenParts.failure(type)
+                    : new StateReadException("A final field leads to " + refusal.getMessage());
+        }
         return held;
     }
 

@@ -259,7 +259,7 @@ public final class GraphDecoding {
     Serializer serializer(StoredClass type) {
         Serializer serializer = type.serializer(types);
         if (serializer instanceof UnknownSerializer && !lenient) {
-            throw StateTypes.unknown(type.descriptor.name());
+            throw types.unknown(type.descriptor.name());
         }
         return serializer;
     }
@@ -276,7 +276,7 @@ public final class GraphDecoding {
         Object made = slots.objects[slot];
         if (made != null) {
             if (made instanceof UnknownObject && !lenient) {
-                throw StateTypes.unknown(stored.typeOf(slot).descriptor.name());
+                throw types.unknown(stored.typeOf(slot).descriptor.name());
             }
             return made;
         }
@@ -548,6 +548,7 @@ public final class GraphDecoding {
         if (slots.objects[slot] == there) {
             return;
         }
+        FinalFields.checkStillWoven(serializer, type.descriptor);
         if (!serializer.fillsLater()) {
             refillFixed(slot, there, serializer);
             return;

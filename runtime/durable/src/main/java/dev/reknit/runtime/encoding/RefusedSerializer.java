@@ -37,7 +37,7 @@ final class RefusedSerializer extends Serializer {
 
     @Override
     void put(Object object, StateWriter to) {
-        throw to.refusal("a " + type().getTypeName() + ", " + reason);
+        throw to.refusal("a " + type().getTypeName() + ", " + reason, type());
     }
 
     @Override
@@ -47,7 +47,13 @@ final class RefusedSerializer extends Serializer {
 
     @Override
     Object make(StateReader from) {
-        throw new StateReadException(
-                "Objects of " + type().getTypeName() + " cannot be made from saved state: " + reason);
+        throw unreadable();
+    }
+
+    /** Creates the failure for saved state that needs an object of this class. */
+    StateReadException unreadable() {
+        return UnwovenParts.isUnwoven(type())
+                ? UnwovenParts.failure(type())
+                : new StateReadException("Saved state cannot be read into a " + type().getTypeName() + ", " + reason);
     }
 }

@@ -20,7 +20,11 @@ public final class StateTypes {
 
     private final StateOwners owners;
 
-    private StateTypes(@Nullable ClassLoader loader, StateOwners owners) {
+    /** The classes that were given by name. */
+    private final List<Class<?>> declared;
+
+    private StateTypes(@Nullable ClassLoader loader, StateOwners owners, List<Class<?>> declared) {
+        this.declared = declared;
         this.loader = loader;
         this.owners = owners;
     }
@@ -41,7 +45,6 @@ public final class StateTypes {
      * @param owners finds the objects with a state of their own that there are references to
      */
     public static StateTypes of(@Nullable ClassLoader loader, Collection<String> names, StateOwners owners) {
-        StateTypes types = new StateTypes(loader, owners);
         List<Class<?>> named = new ArrayList<>();
         for (String each : names) {
             try {
@@ -50,6 +53,7 @@ public final class StateTypes {
                 continue; // It is missed when there is an object of it.
             }
         }
+        StateTypes types = new StateTypes(loader, owners, List.copyOf(named));
         DeclaredTypes.from(named).forEach(types::add);
         named.forEach(types::add);
         return types;
@@ -88,6 +92,16 @@ public final class StateTypes {
             return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);
         }
         return checked(Serializers.of(type), descriptor);
+    }
+
+    /**
+     * Checks that a recovery has not met a class that should be woven. Internal; not for applications.
+     *
+     * @param failure why the recovery of {@code root} failed; null if it succeeded
+     * @throws StateReadException if it has, naming the class
+     */
+    public void checkWoven(Object root, @Nullable Throwable failure) {
+        UnwovenParts.check(root, declared, failure);
     }
 
     StateOwners owners() {
@@ -129,7 +143,7 @@ public final class StateTypes {
         }
     }
 
-    private static boolean isPlatform(Class<?> type) {
+    static boolean isPlatform(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
     }
 
@@ -165,7 +179,16 @@ public final class StateTypes {
         return kind == Kind.RECORD || kind == Kind.VALUE;
     }
 
-    static StateReadException unknown(String name) {
+    /** Creates the failure for a saved object whose class {@link #find} does not return. */
+    StateReadException unknown(String name) {
+        try {
+            Class<?> type = Class.forName(name, false, loader);
+            if (owners != StateOwners.NONE && UnwovenParts.isUnwoven(type)) {
+                return UnwovenParts.failure(type);
+            }
+        } catch (ClassNotFoundException | LinkageError gone) {
+            // Renamed or removed, as the message below says.
+        }
         return new StateReadException("The saved state has an object of the class " + name
                 + ", which is not among those that the state may have objects of. If the class was renamed or moved,"
                 + " give it @FormerNames(\"" + name

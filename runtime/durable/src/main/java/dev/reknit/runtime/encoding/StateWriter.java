@@ -340,12 +340,17 @@ public sealed class StateWriter permits FieldSum {
      * @param found what it is and why; to follow the words "refers to"
      */
     RuntimeException refusal(String found) {
+        return refusal(found, null);
+    }
+
+    /** As {@link #refusal(String)}, where no object of {@code type} can be saved. */
+    RuntimeException refusal(String found, @Nullable Class<?> type) {
         return numbers instanceof CallNumbers && trace == null
                 ? new StateCaptureException(
                         "An argument" + (call == null ? "" : " of " + call) + " holds " + withoutCure(found)
                                 + "; pass data",
                         null)
-                : new Refusal(found);
+                : new Refusal(found, type);
     }
 
     /** That of a field is none of an argument. */

@@ -1,0 +1,100 @@
+package dev.reknit.runtime.encoding;
+
+import dev.reknit.StateRecoveryException;
+import org.jspecify.annotations.Nullable;
+import java.security.CodeSource;
+import java.util.Objects;
+import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Detects saved state whose classes are no longer woven, as after a build that wove only the changed files. */
+final class UnwovenParts {
+    private UnwovenParts() {}
+
+    /** Returns whether a named class of the application can be saved neither by woven code nor otherwise. */
+    static boolean isUnwoven(Class<?> type) {
+        return !StateTypes.isPlatform(type)
+                && type.getCanonicalName() != null
+                && !type.isInterface()
+                && !type.isRecord()
+                && Arrays.stream(type.getInterfaces()).noneMatch(Saveable.class::isAssignableFrom)
+                && Serializers.of(type) instanceof RefusedSerializer;
+    }
+
+    static StateReadException failure(Class<?>... types) {
+        String names = Arrays.stream(types).map(Class::getName).collect(Collectors.joining(" or "));
+        return new StateReadException("The saved state needs the class " + names
+                + ", which is no longer woven. Run a clean build that weaves all classes together (with Gradle, set"
+                + " 'incrementalResolver = null'). Check that the class is not excluded from weaving, and that the"
+                + " declared type of a saved field leads to it.");
+    }
+
+    /**
+     * Throws if a recovery has left an object of an unwoven class in the state, or has failed because of such a class.
+     *
+     * <p>The journal does not record which classes were woven. A class counts if the weaver listed it for the state and
+     * it is in the same jar or folder as the durable class. Objects of other classes may never have been saveable, and
+     * the journal alone keeps recovering them.
+     */
+    static void check(Object root, List<Class<?>> declared, @Nullable Throwable failure) {
+        Set<Class<?>> unwoven = new LinkedHashSet<>();
+        addUnwoven(root.getClass(), root, unwoven);
+        declared.forEach(each -> addUnwoven(each, root, unwoven));
+        if (unwoven.isEmpty()) {
+            return;
+        }
+        if (failure == null || failure instanceof StateRecoveryException) {
+            checkReachable(root, unwoven);
+        } else if (lacksWovenMember(failure) || lacksWovenMember(failure.getCause())) {
+            StateReadException explained = failure(unwoven.toArray(Class<?>[]::new));
+            explained.addSuppressed(failure);
+            throw explained;
+        }
+    }
+
+    private static void addUnwoven(Class<?> type, Object root, Set<Class<?>> unwoven) {
+        List<Class<?>> found = new ArrayList<>();
+        Class<?> level = type;
+        for (; level != null && Objects.equals(source(level), source(root.getClass())); level = level.getSuperclass()) {
+            if (isUnwoven(level)) {
+                found.add(level);
+            }
+        }
+        // Subclasses of other classes, such as exceptions and threads, are never woven for saving.
+        if (level != null && (level == Object.class || Saveable.class.isAssignableFrom(level))) {
+            unwoven.addAll(found);
+        }
+    }
+
+    private static @Nullable CodeSource source(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource();
+    }
+
+    /** Woven code calls members that the weaver adds to superclasses and to neighbours in the package. */
+    private static boolean lacksWovenMember(@Nullable Throwable failure) {
+        return failure instanceof IncompatibleClassChangeError
+                && String.valueOf(failure.getMessage()).contains("reknit");
+    }
+
+    private static void checkReachable(Object root, Set<Class<?>> unwoven) {
+        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
+        to.trace(new ReferencePath());
+        to.putObject(root);
+        while (!to.queue().isEmpty()) {
+            Object object = to.queue().take();
+            to.cutTo(0);
+            try {
+                Serializers.of(object).write(object, to);
+            } catch (Refusal refusal) {
+                Class<?> type = refusal.type();
+                if (type != null && unwoven.contains(type)) {
+                    throw failure(type);
+                }
+            }
+        }
+    }
+}
