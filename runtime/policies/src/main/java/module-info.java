@@ -29,6 +29,7 @@ module dev.reknit.policies {
             dev.reknit.jdbc,
             dev.reknit.shipping,
             dev.reknit.springboot,
+            dev.reknit.state,
             dev.reknit.store,
             dev.reknit.weaver;
 

@@ -1,24 +1,24 @@
 package dev.reknit.weaver;
 
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.util.Map;
-import java.nio.file.Path;
-import java.nio.file.FileVisitOption;
-import java.nio.file.Files;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.io.File;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackingDecisions;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which classes of a build by Byte Buddy's engine are tracked: all are looked at before the first is woven. Safe for use by several threads. */

@@ -1,8 +1,5 @@
 package dev.reknit.weaver;
 
-import net.bytebuddy.build.BuildLogger;
-import java.nio.file.Path;
-import java.io.File;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -14,12 +11,15 @@ import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.track.HelperRewriter;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingRewriter;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.asm.AsmVisitorWrapper;
+import net.bytebuddy.build.BuildLogger;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.description.annotation.AnnotationSource;
 import net.bytebuddy.description.field.FieldDescription;

@@ -1,7 +1,5 @@
 package dev.reknit.weaver;
 
-import net.bytebuddy.build.BuildLogger;
-import java.io.File;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,12 +7,14 @@ import com.acme.Shop;
 import dev.reknit.Checkpointed;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModelReader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import net.bytebuddy.build.BuildLogger;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -86,7 +86,8 @@ class ReknitPluginTest {
         transform("from", "to");
         put("to", Late.class);
 
-        assertThat(ClassModelReader.whole(transformOnly(Late.class, "to")).isWoven()).isTrue();
+        assertThat(ClassModelReader.whole(transformOnly(Late.class, "to")).isWoven())
+                .isTrue();
     }
 
     private void putOwnerAndParts() throws IOException {
@@ -100,11 +101,13 @@ class ReknitPluginTest {
         File classes = folder.resolve(from).toFile();
         String file = changed.getName().replace('.', '/') + ".class";
         var source = new Plugin.Engine.Source.Filtering(
-                new Plugin.Engine.Source.ForFolder(classes), each -> each.getName().equals(file));
+                new Plugin.Engine.Source.ForFolder(classes),
+                each -> each.getName().equals(file));
         var target = new Plugin.Engine.Target.InMemory();
         Plugin.Factory plugin = new Plugin.Factory.UsingReflection(ReknitPlugin.class)
                 .with(Plugin.Factory.UsingReflection.ArgumentResolver.ForType.of(File.class, classes))
-.with(Plugin.Factory.UsingReflection.ArgumentResolver.ForType.of(BuildLogger.class, BuildLogger.NoOp.INSTANCE));
+                .with(Plugin.Factory.UsingReflection.ArgumentResolver.ForType.of(
+                        BuildLogger.class, BuildLogger.NoOp.INSTANCE));
         new Plugin.Engine.Default()
                 .with(ClassFileLocator.ForClassLoader.of(Shop.class.getClassLoader()))
                 .apply(source, target, plugin);

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -29,6 +30,7 @@ record DeferredCall(
         try {
             return defer(kind);
         } catch (Exception | LinkageError broken) {
+            IncompleteRuntimeException.throwIfCauseOf(broken);
             way.environment().publish(new Event.PlanFailed(way.method().site(), broken));
             return unguarded();
         }

@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -53,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * detour.
  *
  * <p>Policies are looked up when they are first needed. Where they cannot be put together, an error
- * is logged and the method runs unguarded. Safe for use by several threads.
+ * is logged and the method runs unguarded; if a class of the runtime is missing, the call fails instead.
+ * Safe for use by several threads.
  */
 public final class Gate {
     private final GuardTarget target;
@@ -392,7 +394,7 @@ public final class Gate {
 
     /**
      * Begins a run with a failure; null where the method runs unguarded. What goes wrong here must not take the
-     * place of the application's own exception.
+     * place of the application's own exception, unless the runtime is incomplete.
      */
     @Nullable
     Run begin(
@@ -411,6 +413,11 @@ public final class Gate {
             return way.plan().isEmpty() && !(failure instanceof Detour)
                     ? null
                     : new Run(way, self, arguments, tickets, body, timedFor);
+        } catch (IllegalStateException incomplete) {
+            if (!(failure instanceof Detour || failure instanceof IncompleteRuntimeException)) {
+                incomplete.addSuppressed(failure);
+            }
+            throw incomplete;
         } catch (VirtualMachineError outOfSpace) {
             if (taken != null && tickets != null) {
                 taken.leave(tickets, self, arguments);

@@ -85,6 +85,9 @@ public final class GuardedMethod implements Guarded {
             found = among(owner.getMethods(), name, descriptor);
         }
         if (found == null) {
+            found = relocated(owner.getDeclaredMethods(), name, descriptor);
+        }
+        if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
         return new GuardedMethod(lookup, found, DeferredResults.of(found));
@@ -97,6 +100,19 @@ public final class GuardedMethod implements Guarded {
             }
         }
         return null;
+    }
+
+    /** Relocation moves the types of a signature to other packages, but leaves the descriptor that woven code passes. */
+    private static @Nullable Method relocated(Method[] methods, String name, String descriptor) {
+        List<Method> alike = Arrays.stream(methods)
+                .filter(each -> each.getName().equals(name))
+                .filter(each -> withoutPackages(descriptor(each)).equals(withoutPackages(descriptor)))
+                .toList();
+        return alike.size() == 1 ? alike.get(0) : null;
+    }
+
+    private static String withoutPackages(String descriptor) {
+        return descriptor.replaceAll("L[^;]*/", "L");
     }
 
     private static String descriptor(Method method) {

@@ -2,14 +2,13 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.ServiceLoader.Provider;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -79,8 +78,7 @@ final class Observers {
     /** Those that a class loader sees and that have not begun; others are not even created. */
     private static List<Observer> further(ClassLoader loader) {
         List<Observer> found = new ArrayList<>();
-        Iterator<Provider<Observer>> all =
-                ServiceLoader.load(Observer.class, loader).stream().iterator();
+        Providers<Observer> all = new Providers<>(Observer.class, loader);
         while (true) {
             try {
                 if (!all.hasNext()) {

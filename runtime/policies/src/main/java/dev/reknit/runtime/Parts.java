@@ -2,10 +2,10 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.Providers;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of one kind that a program has: the runtime's own, and those that a {@link ServiceLoader} finds beside them.
  *
- * <p>The runtime's own are named in code. A jar that is made of several may lose the files in which services are named, or
- * keep them under names that nobody asks for any more, since the packages were renamed; a runtime without its own parts
- * would do nothing, and say nothing.
+ * <p>The runtime's own are named in code, here and in {@link Providers}, because a merged jar may lose service files.
+ * Each jar of the runtime also lists the classes that are loaded by name in a service file named after this class. That
+ * file is never loaded: it makes the Shade plugin keep them when it minimizes a jar.
  */
 public final class Parts {
     private Parts() {}
@@ -48,27 +48,16 @@ public final class Parts {
         return parts;
     }
 
-    /** One of the runtime's own that is in a module which programs may go without. */
-    static <S> Optional<S> ifThere(Class<S> kind, String own) {
-        try {
-            return Optional.of(make(kind, Parts.class.getPackageName() + "." + own));
-        } catch (IllegalStateException missing) {
-            return Optional.empty();
-        }
-    }
-
     private static <S> void addOthers(Class<S> kind, ClassLoader loader, List<S> parts) {
-        // The kind may be of another of Reknit's modules, so that this one's declaration cannot name it.
-        Parts.class.getModule().addUses(kind);
-        Iterator<S> others = ServiceLoader.load(kind, loader).iterator();
+        Providers<S> others = new Providers<>(kind, loader);
         while (true) {
             try {
                 if (!others.hasNext()) {
                     return;
                 }
-                S other = others.next();
-                if (parts.stream().noneMatch(known -> known.getClass() == other.getClass())) {
-                    parts.add(other);
+                ServiceLoader.Provider<S> other = others.next();
+                if (parts.stream().noneMatch(known -> known.getClass() == other.type())) {
+                    parts.add(other.get());
                 }
             } catch (ServiceConfigurationError | LinkageError broken) {
                 ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with(kind.getSimpleName(), broken));
@@ -82,11 +71,7 @@ public final class Parts {
                     .getConstructor()
                     .newInstance());
         } catch (ReflectiveOperationException missing) {
-            throw new IllegalStateException(
-                    name
-                            + " is not there, which is a part of the runtime itself; a tool has taken it out of a jar: have it"
-                            + " keep all of " + Parts.class.getPackageName(),
-                    missing);
+            throw IncompleteRuntimeException.missing(name, missing);
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -35,7 +36,8 @@ final class PlanBuilder {
         "redundancy.RedundantFactory"
     };
 
-    private static final List<PolicyFactory<?>> FACTORIES = factories();
+    /** Not set by the class initializer, whose failure would give its reason to the first caller only. */
+    private static volatile @Nullable List<PolicyFactory<?>> factories;
 
     private PlanBuilder() {}
 
@@ -53,7 +55,7 @@ final class PlanBuilder {
         Map<String, Policy> policies = new LinkedHashMap<>();
         Map<String, Annotation> inForce = new LinkedHashMap<>();
         List<SettingException> refused = new ArrayList<>();
-        for (PolicyFactory<?> each : FACTORIES) {
+        for (PolicyFactory<?> each : factories()) {
             String name = each.annotation().getSimpleName();
             try {
                 Policy policy = elsewhere.contains(name) ? null : create(each, context, configured, inForce);
@@ -90,7 +92,7 @@ final class PlanBuilder {
 
     /** A policy that was woven and is not found has not been configured away: somebody changed the class or the runtime. */
     private static void tellOfMissing(Guarded method, Environment environment) {
-        List<String> found = FACTORIES.stream()
+        List<String> found = factories().stream()
                 .map(PolicyFactory::annotation)
                 .filter(each -> method.annotation(each) != null)
                 .map(Class::getSimpleName)
@@ -98,12 +100,12 @@ final class PlanBuilder {
         List<String> missing = new ArrayList<>(method.woven());
         missing.removeAll(found);
         if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
-            environment.publish(
-                    new Event.PlanFailed(
-                            method.site(),
-                            new IllegalStateException(
-                                    "@BackedUp puts no files back, since reknit-durable is not there; add it to the dependencies")));
-        } else if (!missing.isEmpty() || (found.isEmpty() && method.isWoven())) {
+            throw new IncompleteRuntimeException(
+                    "@BackedUp on " + method.site() + " needs reknit-backup. Add it to the dependencies, and keep its"
+                            + " classes if a tool shrinks the jar",
+                    null);
+        }
+        if (!missing.isEmpty() || (found.isEmpty() && method.isWoven())) {
             String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
             environment.publish(new Event.PlanFailed(
                     method.site(),
@@ -134,7 +136,7 @@ final class PlanBuilder {
     /** The annotations that ask for a policy. */
     static List<Class<? extends Annotation>> annotations() {
         List<Class<? extends Annotation>> annotations = new ArrayList<>();
-        FACTORIES.forEach(each -> annotations.add(each.annotation()));
+        factories().forEach(each -> annotations.add(each.annotation()));
         return annotations;
     }
 
@@ -153,7 +155,7 @@ final class PlanBuilder {
     /** The names of the policies that hold for a method. */
     static Set<String> policies(Method method) {
         Declared declared = Declared.of(method);
-        return FACTORIES.stream()
+        return factories().stream()
                 .map(PolicyFactory::annotation)
                 .filter(each -> declared.annotation(each) != null)
                 .map(Class::getSimpleName)
@@ -161,12 +163,22 @@ final class PlanBuilder {
     }
 
     private static List<PolicyFactory<?>> factories() {
+        List<PolicyFactory<?>> known = factories;
+        return known != null ? known : loadFactories();
+    }
+
+    private static synchronized List<PolicyFactory<?>> loadFactories() {
+        List<PolicyFactory<?>> known = factories;
+        if (known != null) {
+            return known;
+        }
         List<PolicyFactory<?>> found = new ArrayList<>();
         for (PolicyFactory<?> each : Parts.of(PolicyFactory.class, OWN)) {
             found.add(each);
         }
-        Parts.ifThere(PolicyFactory.class, "backup.BackedUpFactory").ifPresent(found::add);
         found.sort(Comparator.comparing(PolicyFactory::position));
-        return List.copyOf(found);
+        known = List.copyOf(found);
+        factories = known;
+        return known;
     }
 }

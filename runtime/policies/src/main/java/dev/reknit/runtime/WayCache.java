@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,7 @@ final class WayCache {
             Guarded method = target.find();
             return new WayCache(Optional.of(slots == 0 ? method.atOnce() : method), environment, slots);
         } catch (Exception | LinkageError failure) {
+            IncompleteRuntimeException.throwIfCauseOf(failure);
             // Reflection fails for a class that mentions, in any method, a class that is not there.
             environment.publish(new Event.PlanFailed(target.site(), failure));
             return new WayCache(Optional.empty(), environment, slots);
@@ -92,6 +94,7 @@ final class WayCache {
             environment.planned(PlanBuilder.context(target, type, environment).status(), plan);
             return way;
         } catch (Exception | LinkageError failure) {
+            IncompleteRuntimeException.throwIfCauseOf(failure);
             environment.publish(new Event.PlanFailed(target.site(), failure));
             return new Way(type, target, environment, Plan.EMPTY, slots);
         }
@@ -104,6 +107,7 @@ final class WayCache {
         try {
             return PlanBuilder.link(target, type, environment, configured);
         } catch (Exception | LinkageError failure) {
+            IncompleteRuntimeException.throwIfCauseOf(failure);
             if (!configured.isUsed()) {
                 throw failure;
             }

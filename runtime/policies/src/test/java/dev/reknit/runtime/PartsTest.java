@@ -31,8 +31,6 @@ class PartsTest {
     @Test
     void ownIsGone_isSaidWithTheCure() {
         assertThatThrownBy(() -> Parts.of(Kind.class, "Gone"))
-                .hasMessage(
-                        "dev.reknit.runtime.Gone is not there, which is a part of the runtime itself; a tool has taken it"
-                                + " out of a jar: have it keep all of dev.reknit.runtime");
+                .hasMessageContainingAll("dev.reknit.runtime.Gone is missing", "keep dev.reknit.runtime.**");
     }
 }

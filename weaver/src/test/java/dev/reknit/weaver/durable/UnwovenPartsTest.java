@@ -1,6 +1,5 @@
 package dev.reknit.weaver.durable;
 
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,10 +14,10 @@ import dev.reknit.weaver.ReknitPlugin;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +27,7 @@ import javax.tools.ToolProvider;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,10 @@ class UnwovenPartsTest {
         HOLDER("Box", "final Box it = new Box();", "return it.add();"),
         AS_OBJECT("Item", "Object it = new Item();", "return ((Item) it).add();"),
         LIST("Item", "final List<Item> it = new ArrayList<>();", "it.add(new Item()); return it.size();"),
-        MAP("Item", "final Map<String, Item> it = new HashMap<>();", "return it.computeIfAbsent(\"\", k -> new Item()).add();"),
+        MAP(
+                "Item",
+                "final Map<String, Item> it = new HashMap<>();",
+                "return it.computeIfAbsent(\"\", k -> new Item()).add();"),
         FIXED_LIST("Item", "final List<Item> it = List.of(new Item());", "return it.get(0).add();"),
         FIXED_SET("Item", "final Set<Item> it = Set.of(new Item());", "return it.iterator().next().add();"),
         OPTIONAL("Item", "final Optional<Item> it = Optional.of(new Item());", "return it.get().add();"),
@@ -76,7 +79,10 @@ class UnwovenPartsTest {
         LAZY_SUPERCLASS("Item", "Heir it;", "if (it == null) it = new Heir(); return it.both();"),
         STATELESS_SUPERCLASS("Stateless", "Leaf it = new Leaf();", "return it.add();"),
         OWN_SUPERCLASS("Item", "", "return add();"),
-        ARGUMENT("Item", "Item it; int n; @Journaled int put(Item item) { it = item; return ++n; }", "return put(new Item());");
+        ARGUMENT(
+                "Item",
+                "Item it; int n; @Journaled int put(Item item) { it = item; return ++n; }",
+                "return put(new Item());");
 
         private final String unwoven;
         private final String fields;
@@ -106,9 +112,11 @@ class UnwovenPartsTest {
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", compiled.toString()));
         arguments.add(Files.writeString(build.resolve("Parts.java"), PARTS).toString());
         for (Shop each : Shop.values()) {
-            arguments.add(Files.writeString(build.resolve(each + ".java"), each.source()).toString());
+            arguments.add(Files.writeString(build.resolve(each + ".java"), each.source())
+                    .toString());
         }
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new))).isZero();
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
         Path woven = Files.createDirectory(build.resolve("woven"));
         new Plugin.Engine.Default()
                 .with(ClassFileLocator.ForClassLoader.of(UnwovenPartsTest.class.getClassLoader()))
@@ -154,7 +162,9 @@ class UnwovenPartsTest {
                     .isInstanceOf(StateRecoveryException.class)
                     .hasMessageContainingAll("shop." + shop.unwoven, "no longer woven", "clean build")
                     .hasMessageNotContaining("giveUp");
-            assertThat(contents(folder.resolve("crashed")).equals(before)).as("the store is unchanged").isTrue();
+            assertThat(contents(folder.resolve("crashed")).equals(before))
+                    .as("the store is unchanged")
+                    .isTrue();
         }
 
         install(shop, "woven", "classes");
@@ -204,13 +214,18 @@ class UnwovenPartsTest {
         private final URLClassLoader loader;
 
         Program(String store) throws IOException {
-            URL[] path = {folder.resolve("library").toUri().toURL(), folder.resolve("classes").toUri().toURL()};
+            URL[] path = {
+                folder.resolve("library").toUri().toURL(),
+                folder.resolve("classes").toUri().toURL()
+            };
             loader = new URLClassLoader(path, getClass().getClassLoader());
-            Stores.of(environment).bind("default", FolderStore.open(folder.resolve(store), FolderStoreSettings.DEFAULTS));
+            Stores.of(environment)
+                    .bind("default", FolderStore.open(folder.resolve(store), FolderStoreSettings.DEFAULTS));
         }
 
         IntSupplier construct(Shop shop) throws ReflectiveOperationException {
-            return (IntSupplier) loader.loadClass("shop." + shop).getConstructor().newInstance();
+            return (IntSupplier)
+                    loader.loadClass("shop." + shop).getConstructor().newInstance();
         }
 
         @Override

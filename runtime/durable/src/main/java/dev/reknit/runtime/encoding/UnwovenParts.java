@@ -1,15 +1,15 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.StateRecoveryException;
-import org.jspecify.annotations.Nullable;
 import java.security.CodeSource;
-import java.util.Objects;
-import java.util.LinkedHashSet;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Detects saved state whose classes are no longer woven, as after a build that wove only the changed files. */
 final class UnwovenParts {

@@ -2,13 +2,12 @@ package dev.reknit.runtime.context;
 
 import dev.reknit.runtime.context.ContextCarrier.Captured;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
+import dev.reknit.runtime.internal.Providers;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -129,14 +128,13 @@ public final class Contexts {
 
     /** Adds those that come up: one may be for a library that is not there. */
     private static void addServices(@Nullable ClassLoader loader, List<ContextCarrier> found) {
-        Iterator<ContextCarrier> all =
-                ServiceLoader.load(ContextCarrier.class, loader).iterator();
+        Providers<ContextCarrier> all = new Providers<>(ContextCarrier.class, loader);
         while (true) {
             try {
                 if (!all.hasNext()) {
                     return;
                 }
-                ContextCarrier next = all.next();
+                ContextCarrier next = all.next().get();
                 if (found.stream().noneMatch(known -> known.getClass() == next.getClass())) {
                     found.add(next);
                 }

@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.InUnit;
 import dev.reknit.Retry;
-import dev.reknit.runtime.PolicyFactory;
+import dev.reknit.runtime.Environment;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -22,11 +21,7 @@ class DurationAttributesTest {
     private static final Set<String> COUNTS = Set.of("Fallback.maxWeight");
 
     static Stream<Class<? extends Annotation>> annotations() {
-        return ServiceLoader.load(PolicyFactory.class).stream().map(each -> annotation(each.get()));
-    }
-
-    private static Class<? extends Annotation> annotation(PolicyFactory<?> factory) {
-        return factory.annotation();
+        return Environment.system().configuration().policies().all().values().stream();
     }
 
     @Test

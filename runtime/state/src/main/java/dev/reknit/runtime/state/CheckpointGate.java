@@ -5,6 +5,7 @@ import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.invoke.MethodHandles;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -152,6 +153,7 @@ public final class CheckpointGate {
         try {
             return Optional.of(CheckpointPlan.link(lookup, name, descriptor));
         } catch (Exception | LinkageError failure) {
+            IncompleteRuntimeException.throwIfCauseOf(failure);
             Environment.current().publish(new Event.PlanFailed(new Site(lookup.lookupClass(), name + "()"), failure));
             return Optional.empty();
         }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.store;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
+import dev.reknit.runtime.internal.Providers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static final String TYPE = "type";
     private static final String ON_FAILURE = "onFailure";
     private static final String GIVE_UP = "giveUp";
+    private static final List<String> SHIPPING_KEYS =
+            List.of("ship.to", "ship.every", "ship.maxLoss", "ship.patience", "ship.quorum", "ship.lease");
+    private static final String NEEDS_SHIPPING =
+            "needs reknit-shipping. Add it to the dependencies, and keep its classes if a tool shrinks the jar";
 
     private final Environment environment;
     private final Map<String, Store> open = new LinkedHashMap<>();
@@ -103,7 +108,18 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private static List<StoreDecorator> decorators(StoreSettings settings) {
-        return Parts.of(StoreDecorator.class, settings.loader(), "shipping.ShippingDecorator");
+        List<StoreDecorator> found = Parts.of(StoreDecorator.class, settings.loader());
+        List<String> shipping = Providers.bundled(StoreDecorator.class.getSimpleName());
+        if (found.stream().noneMatch(each -> shipping.contains(each.getClass().getName()))) {
+            for (String key : SHIPPING_KEYS) {
+                if (!settings.textOfPart(key).isEmpty()) {
+                    // Without the value, which may contain a password.
+                    throw new IllegalArgumentException(
+                            "reknit.store." + settings.name() + "." + key + " " + NEEDS_SHIPPING);
+                }
+            }
+        }
+        return found;
     }
 
     private Store add(String name, Store store) {
@@ -183,7 +199,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {
         StoreProvider provider = providers.get(settings.text(TYPE, FolderStoreProvider.TYPE));
         if (provider == null) {
-            throw settings.refused(TYPE, "allowed: " + String.join(", ", providers.keySet()));
+            boolean standby = settings.text(TYPE, "").equals("standby");
+            throw settings.refused(
+                    TYPE, standby ? NEEDS_SHIPPING : "allowed: " + String.join(", ", providers.keySet()));
         }
         settings.checkTargets();
         return provider;
@@ -233,7 +251,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private static Map<String, StoreProvider> providers(@Nullable ClassLoader loader) {
         Map<String, StoreProvider> byType = new TreeMap<>();
-        Parts.of(StoreProvider.class, loader, "store.FolderStoreProvider", "shipping.StandbyStoreProvider")
+        Parts.of(StoreProvider.class, loader, "store.FolderStoreProvider")
                 .forEach(each -> byType.putIfAbsent(each.type(), each));
         return byType;
     }

@@ -1,0 +1,102 @@
+package dev.reknit.runtime.internal;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.ServiceLoader.Provider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Iterates over the providers of a service: those that {@link ServiceLoader} finds, then those of Reknit's optional
+ * artifacts that it has missed. A jar merged from several keeps only one service file of each name, and relocation
+ * leaves that name behind, unless the build is configured otherwise. Iteration can continue after a {@link
+ * ServiceConfigurationError} or {@link LinkageError}. For one thread.
+ */
+public final class Providers<S> implements Iterator<Provider<S>> {
+    private final Class<S> service;
+    private final @Nullable ClassLoader loader;
+    private final Iterator<Provider<S>> listed;
+    private final List<String> unlisted;
+    private @Nullable Provider<S> next;
+
+    /** Starts a search in a class loader. */
+    public Providers(Class<S> service, @Nullable ClassLoader loader) {
+        // The service may belong to another of Reknit's modules, which this module's declaration cannot name.
+        Providers.class.getModule().addUses(service);
+        this.service = service;
+        this.loader = loader;
+        this.listed = ServiceLoader.load(service, loader).stream().iterator();
+        this.unlisted = new ArrayList<>(bundled(service.getSimpleName()));
+    }
+
+    /** Returns the class names of Reknit's optional providers. They are whole literals, which relocation rewrites. */
+    public static List<String> bundled(String service) {
+        return switch (service) {
+            case "ContextCarrier" ->
+                List.of("dev.reknit.micrometer.SnapshotCarrier", "dev.reknit.opentelemetry.TelemetryCarrier");
+            case "DeferredResult" -> List.of("dev.reknit.reactor.MonoResult", "dev.reknit.reactor.FluxResult");
+            case "FolderLocator" -> List.of("dev.reknit.jdbc.JdbcFolderLocator");
+            case "LeaseStoreProvider" ->
+                List.of(
+                        "dev.reknit.runtime.quorum.QuorumLeaseStoreProvider",
+                        "dev.reknit.cluster.ClusterLeaseStoreProvider",
+                        "dev.reknit.jdbc.JdbcLeaseStoreProvider");
+            case "MemberStoreProvider" -> List.of("dev.reknit.jdbc.JdbcMemberStoreProvider");
+            case "Observer" -> List.of("dev.reknit.opentelemetry.TelemetryObserver");
+            case "PolicyFactory" -> List.of("dev.reknit.runtime.backup.BackedUpFactory");
+            case "SiteProvider" -> List.of("dev.reknit.s3.S3SiteProvider", "dev.reknit.sftp.SftpSiteProvider");
+            case "StoreDecorator" -> List.of("dev.reknit.runtime.shipping.ShippingDecorator");
+            case "StoreProvider" ->
+                List.of(
+                        "dev.reknit.runtime.shipping.StandbyStoreProvider",
+                        "dev.reknit.cluster.ClusterStoreProvider",
+                        "dev.reknit.jdbc.JdbcStoreProvider");
+            default -> List.of();
+        };
+    }
+
+    @Override
+    public boolean hasNext() {
+        if (next == null && listed.hasNext()) {
+            next = listed.next();
+            unlisted.remove(next.type().getName());
+        }
+        while (next == null && !unlisted.isEmpty()) {
+            next = find(unlisted.remove(0));
+        }
+        return next != null;
+    }
+
+    @Override
+    public Provider<S> next() {
+        Provider<S> found = hasNext() ? next : null;
+        if (found == null) {
+            throw new NoSuchElementException();
+        }
+        next = null;
+        return found;
+    }
+
+    private @Nullable Provider<S> find(String name) {
+        try {
+            Class<?> type = Class.forName(name, false, loader);
+            return service.isAssignableFrom(type) ? new Bundled<>(type.asSubclass(service)) : null;
+        } catch (ClassNotFoundException notADependency) {
+            return null;
+        }
+    }
+
+    private record Bundled<S>(Class<? extends S> type) implements Provider<S> {
+        @Override
+        public S get() {
+            try {
+                return type.getConstructor().newInstance();
+            } catch (ReflectiveOperationException failure) {
+                throw new ServiceConfigurationError(type.getName() + " could not be instantiated", failure);
+            }
+        }
+    }
+}
