@@ -1,5 +1,7 @@
 package dev.reknit.agent;
 
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.weaver.report.WeaveReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +33,7 @@ final class Ending extends Thread {
         try {
             Files.writeString(file, file.toString().endsWith(".json") ? report.json() : report.text());
         } catch (IOException | RuntimeException failure) {
-            System.err.println("reknit: cannot write the weave report to " + file + ": " + failure);
+            ErrorStream.print(RuntimeCode.AGENT_REPORT_FAILED.with(file, failure));
         }
     }
 }

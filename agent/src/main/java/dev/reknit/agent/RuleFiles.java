@@ -1,5 +1,7 @@
 package dev.reknit.agent;
 
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.rules.RuleBook;
 import dev.reknit.weaver.rules.RuleFile;
@@ -59,13 +61,13 @@ final class RuleFiles {
             say(each.line());
         }
         for (Problem each : file.warnings()) {
-            System.err.println("reknit: ".concat(each.line()));
+            ErrorStream.print(RuntimeCode.AGENT_RULES_NOT_UTF8.with(each.line()));
         }
         return file;
     }
 
     private static void say(String mistake) {
-        System.err.println("reknit: ".concat(mistake).concat("; the agent goes on without the rules of this file"));
+        ErrorStream.print(RuntimeCode.AGENT_RULES_INVALID.with(mistake));
     }
 
     /** The rules for classes of the platform, that no class path of the application is for. */

@@ -67,7 +67,7 @@ class HardenedIT {
         assertThat(result.errors().lines().filter(line -> line.contains("reknit")))
                 .singleElement()
                 .asString()
-                .startsWith("reknit: cannot write the weave report to " + report);
+                .contains("code=AGENT_REPORT_FAILED file=" + report);
     }
 
     @Test

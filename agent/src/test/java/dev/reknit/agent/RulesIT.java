@@ -106,8 +106,8 @@ class RulesIT {
         assertThat(result.out()).startsWith("answer after 3\n");
         assertThat(result.errors())
                 .contains(
-                        "reknit: extra.jar/reknit.rules:1: Retry.maxRetries = x: is not a value of it; allowed: numbers"
-                                + " of type int; the agent goes on without the rules of this file");
+                        "code=AGENT_RULES_INVALID reason=extra.jar/reknit.rules:1: Retry.maxRetries = x: is not a value of it; allowed: numbers"
+                                + " of type int");
     }
 
     @Test
@@ -122,7 +122,7 @@ class RulesIT {
 
         assertThat(result.exit()).isEqualTo(1);
         assertThat(result.errors())
-                .contains("reknit: " + bad + ":4: \"call(* *(..))\" is not supported")
+                .contains("code=AGENT_RULES_INVALID reason=" + bad + ":4: \"call(* *(..))\" is not supported")
                 .contains("Exception in thread \"main\" java.io.IOException: down");
     }
 
@@ -134,7 +134,9 @@ class RulesIT {
                 .main(Ruled.class)
                 .run();
 
-        assertThat(result.errors()).contains("reknit: nowhere.rules cannot be read as rules: java.nio.file.NoSuchFile");
+        assertThat(result.errors())
+                .contains(
+                        "code=AGENT_RULES_INVALID reason=nowhere.rules cannot be read as rules: java.nio.file.NoSuchFile");
     }
 
     @Test

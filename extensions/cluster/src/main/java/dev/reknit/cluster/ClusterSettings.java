@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.Values;
+import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.store.FolderStoreProvider;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.ReplicatedStore;
@@ -161,15 +162,13 @@ record ClusterSettings(
     }
 
     /** What is less safe than it may seem. */
-    List<String> warnings() {
-        List<String> all = new ArrayList<>();
+    List<Notice> warnings() {
+        List<Notice> all = new ArrayList<>();
         if (tls == null && !bind.getAddress().isLoopbackAddress()) {
-            all.add("whoever reaches " + bind + " can read and change all objects. Set reknit.store." + name
-                    + ".secret");
+            all.add(ClusterCode.CLUSTER_UNAUTHENTICATED.with(bind, "reknit.store." + name + ".secret"));
         }
         if (files.keys() != null) {
-            all.add("encryption covers its backups, but not its log and snapshots. Keep " + folder
-                    + " on an encrypted disk");
+            all.add(ClusterCode.CLUSTER_FILES_UNENCRYPTED.with(folder));
         }
         return all;
     }

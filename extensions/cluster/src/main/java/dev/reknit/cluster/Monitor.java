@@ -154,10 +154,7 @@ final class Monitor {
 
     /** Publishes a notice, unless it repeats the previous one. */
     void troubled(Notice notice) {
-        troubled(notice.text());
-    }
-
-    void troubled(String what) {
+        String what = notice.text();
         if (!what.equals(trouble.getAndSet(what))) {
             environment.publish(new ClusterEvent.Troubled(store, member, what));
         }

@@ -3,7 +3,7 @@ package dev.reknit.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.RecordedEvents;
@@ -22,6 +22,6 @@ class UrlWithoutTypeTest {
         try (Stores stores = Stores.of(environment)) {
             stores.named("default");
         }
-        assertThat(events.of(StoreEvent.Noticed.class).toString()).contains("Set reknit.store.default.type = jdbc");
+        assertThat(events.valuesOf(StoreCode.STORE_URL_IGNORED)).containsEntry("setting", "reknit.store.default.type");
     }
 }

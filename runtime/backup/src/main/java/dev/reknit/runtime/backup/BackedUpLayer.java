@@ -5,7 +5,7 @@ import dev.reknit.BackedUpException;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.internal.Redaction;
@@ -160,8 +160,8 @@ final class BackedUpLayer implements Layer {
         return Stream.of(annotation.value()).map(Redaction::of).collect(Collectors.joining(", "));
     }
 
-    private void tell(String what, @Nullable Throwable failure) {
-        run.environment().publish(new StoreEvent.Noticed(files(), what, failure));
+    private void report(StoreCode code, Object... values) {
+        run.environment().publish(code.at(files(), values));
     }
 
     /** What one attempt has. Files are touched by threads that nobody interrupts: a timeout must not keep them from being put back. */
@@ -190,7 +190,7 @@ final class BackedUpLayer implements Layer {
                     FileSavepoint savepoint = open(each);
                     savepoints.add(savepoint);
                     IoThread.call(() -> {
-                        savepoint.take(notice -> tell(notice, null));
+                        savepoint.take(fix -> report(StoreCode.FILE_ROLLBACK_MISSED, each, fix));
                         return true;
                     });
                 }
@@ -243,7 +243,7 @@ final class BackedUpLayer implements Layer {
             } catch (IOException | RuntimeException e) {
                 BackedUpException told =
                         failure("has failed, and not all of its files were put back: " + e.getMessage(), e);
-                tell("files were not put back", told);
+                report(StoreCode.FILE_ROLLBACK_FAILED, told);
                 if (outcome != null) {
                     outcome.addSuppressed(told);
                 }
@@ -254,7 +254,7 @@ final class BackedUpLayer implements Layer {
             try {
                 savepoint.end();
             } catch (IOException e) {
-                tell("the folder of their backups could not be closed", e);
+                report(StoreCode.FILE_BACKUP_CLOSE_FAILED, e);
             }
         }
     }

@@ -74,16 +74,14 @@ final class FileSavepoint {
         }));
     }
 
-    /** Makes the backup; tells of one that a dead process has left. */
-    void take(Consumer<String> notices) throws IOException {
+    /** Makes the backup; if a dead process has left one, passes on the command that restores it. */
+    void take(Consumer<String> onInterrupted) throws IOException {
         synchronized (shelf) {
             if (shelf.users == 1 && shelf.folder.list().contains(UNDER_WAY)) {
                 shelf.backups.backups().stream()
                         .filter(each -> each.name().isEmpty())
                         .findFirst()
-                        .ifPresent(each -> notices.accept(
-                                "an earlier call has not come to its end, and its changes were not put back. "
-                                        + keep(each)));
+                        .ifPresent(each -> onInterrupted.accept(keep(each)));
                 shelf.folder.delete(UNDER_WAY);
             }
             if (!Files.exists(path)) {

@@ -6,7 +6,7 @@ import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.metrics.BackupMeters;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -137,8 +137,8 @@ public final class BackupSchedule {
         StoreSettings settings = stores.part(name, PART, WORDS, loader);
         if (settings.text(TO, "").isEmpty()) {
             if (WORDS.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
-                environment.publish(new StoreEvent.Noticed(
-                        name, "there will be no backups; set reknit.store." + name + ".backup.to", null));
+                environment.publish(
+                        StoreCode.BACKUP_TARGET_MISSING.at(name, name, "reknit.store." + name + ".backup.to"));
             }
             return null;
         }
@@ -230,11 +230,7 @@ public final class BackupSchedule {
         Backup last = all.isEmpty() ? null : all.get(all.size() - 1);
         if (last != null && last.position() > openedAt && !last.ended().isAfter(opened)) {
             Backup kept = last.name().isEmpty() ? backups.name(last, "former-store") : last;
-            environment.publish(new StoreEvent.Noticed(
-                    store.toString(),
-                    "it has less than backup " + kept.number() + " in " + target + ", which is kept as " + kept.name()
-                            + ". If the store was lost, stop the program and restore that",
-                    null));
+            environment.publish(StoreCode.BACKUP_AHEAD_OF_STORE.at(store, name, target, kept.number(), kept.name()));
         }
     }
 
@@ -298,8 +294,7 @@ public final class BackupSchedule {
     }
 
     private void tell(RuntimeException failure) {
-        environment.publish(new StoreEvent.Noticed(
-                copies ? name : source.get().toString(), "it could not be backed up to " + target, failure));
+        environment.publish(StoreCode.BACKUP_FAILED.at(copies ? name : source.get(), name, target, failure));
     }
 
     /** The program ends, and its last checkpoints are written. */

@@ -57,11 +57,6 @@ public enum StoreCode implements Condition {
             "segment reason failure",
             "remove the cause before the current segment is full, or the store fails"),
     JOURNAL_CLOSE_FAILED(WARN, "journal segment could not be closed", "segment failure", ""),
-    JOURNAL_ENTRIES_LARGE(
-            WARN,
-            "journaled calls repeatedly write large entries",
-            "object bytes",
-            "make all changes in @Journaled methods, iterate over ordered maps only, and avoid atomics"),
     SNAPSHOT_HEADER_DAMAGED(ERROR, "snapshot with a damaged header skipped", "snapshot reason", ""),
     SNAPSHOT_CLEANUP_FAILED(WARN, "incomplete snapshot file not deleted", "file failure", ""),
     REPAIR_JOURNAL_TRUNCATED(WARN, "repair truncated the journal", "file lastPosition", ""),

@@ -2,7 +2,7 @@ package dev.reknit.runtime.quorum;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.metrics.Catalogue;
@@ -169,8 +169,10 @@ final class StoreNetwork implements Network, AutoCloseable {
         private void note(Reply reply) {
             boolean now = reply.trouble().isEmpty();
             if (counts.getAndSet(now) != now) {
-                String what = now ? "counts again" : "does not count: " + reply.trouble();
-                environment.publish(new StoreEvent.Noticed(place, "this member of a quorum " + what, null));
+                environment.publish(
+                        now
+                                ? StoreCode.QUORUM_MEMBER_AVAILABLE.at(place)
+                                : StoreCode.QUORUM_MEMBER_UNAVAILABLE.at(place, reply.trouble()));
             }
         }
 

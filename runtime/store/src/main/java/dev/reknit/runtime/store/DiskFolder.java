@@ -1,5 +1,7 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -150,7 +152,7 @@ public final class DiskFolder implements Folder {
             return forced;
         });
         if (!done && !toldOfWeaker.getAndSet(true)) {
-            Notices.tell(this, FolderSync.WEAKER, null);
+            Environment.current().publish(StoreCode.DIRECTORY_FSYNC_UNSUPPORTED.at(this));
         }
     }
 

@@ -14,11 +14,6 @@ final class FolderSync {
     /** What cannot be forced on any system, by which the words for it are found out in the language of this one. */
     private static final Path UNFORCEABLE = Path.of("/dev/null");
 
-    static final String WEAKER =
-            "the file system cannot make the entries of a folder safe. All that was acknowledged is there when the"
-                    + " process is killed; when the machine loses power, a file that was new, and what is in it, may be missing."
-                    + " A local disk keeps the whole promise";
-
     private FolderSync() {}
 
     /**

@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.Providers;
 import java.util.ArrayList;
@@ -192,7 +193,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             store = open.remove(name);
         }
         if (store != null) {
-            attempt("closing store " + name, store::close);
+            attempt(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
         }
     }
 
@@ -213,11 +214,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         StoreProvider provider = provider(providers, settings);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
         if (settings.text(TYPE, "").isEmpty() && !settings.text("url", "").isEmpty()) {
-            Notices.tell(
-                    environment,
-                    "store " + name,
-                    "its url has no effect, and it is in a folder. Set reknit.store." + name + ".type = jdbc",
-                    null);
+            environment.publish(
+                    StoreCode.STORE_URL_IGNORED.at("store " + name, name, "reknit.store." + name + ".type"));
         }
         decorators(settings).forEach(each -> each.validate(settings));
         try {
@@ -317,13 +315,13 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     @Override
     public void close() {
         for (Runnable each : tasks(beforeClosing)) {
-            attempt("a task before closing the stores", each);
+            attempt(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
         for (Map.Entry<String, Store> each : taken().entrySet()) {
-            attempt("closing store " + each.getKey(), each.getValue()::close);
+            attempt(StoreCode.STORE_CLOSE_FAILED, "store " + each.getKey(), each.getValue()::close);
         }
-        takenShared().forEach(each -> attempt("closing a shared store", each::close));
-        takenReplicated().forEach(each -> attempt("closing a replicated store", each::close));
+        takenShared().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
+        takenReplicated().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
     }
 
     /**
@@ -332,9 +330,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public void end() {
         for (Runnable each : tasks(atEnd)) {
-            attempt("a task at the end of the program", each);
+            attempt(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
-        open().forEach((name, store) -> attempt("ending store " + name, store::end));
+        open().forEach((name, store) -> attempt(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::end));
     }
 
     /**
@@ -382,11 +380,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return all;
     }
 
-    private static void attempt(String what, Runnable task) {
+    private static void attempt(StoreCode code, String where, Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            Notices.tell("stores", what + " failed", e);
+            Environment.current().publish(code.at(where, e));
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupKind;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
@@ -251,7 +252,7 @@ class StoreBackupsTest {
             time.advance(Duration.ofSeconds(10));
             assertThat(world.events(StoreEvent.Noticed.class))
                     .singleElement()
-                    .matches(each -> each.what().contains("could not be backed up"));
+                    .returns(StoreCode.BACKUP_FAILED, StoreEvent::eventCode);
             for (int i = 0; i < 20; i++) {
                 stock.add("tea", 1);
                 Checkpoints.checkpoint(stock);
