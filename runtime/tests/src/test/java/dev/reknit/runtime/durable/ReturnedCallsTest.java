@@ -48,10 +48,15 @@ class ReturnedCallsTest {
             data.writeTo(record);
             byte[] bytes = new byte[record.flip().remaining()];
             record.get(bytes);
-            int rest = HASH_AFTER_AT + Long.BYTES + 2 * Integer.BYTES; // No argument is an object of the state.
+            // The secret stays, since the state has UUIDs that were derived from it.
+            int secretAt = HASH_AFTER_AT + Long.BYTES + Integer.BYTES;
+            int secret = (record.getInt(Long.BYTES) & RecordType.SECRET_FLAG) == 0 ? 0 : RecordType.SECRET_BYTES;
+            int rest = secretAt + secret + Integer.BYTES; // No argument is an object of the state.
             return store.append(
                     RecordType.CALL,
-                    to -> to.put(bytes, 0, HASH_AFTER_AT).put(bytes, rest, bytes.length - rest),
+                    to -> to.put(bytes, 0, HASH_AFTER_AT)
+                            .put(bytes, secretAt, secret)
+                            .put(bytes, rest, bytes.length - rest),
                     durability);
         }
     }
