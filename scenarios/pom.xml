@@ -22,6 +22,7 @@
         <module>by-aspectj-agent</module>
         <module>languages</module>
         <module>programs</module>
+        <module>releases</module>
         <module>sites</module>
         <module>soak</module>
         <module>suites</module>

@@ -1,0 +1,180 @@
+package com.acme.released;
+
+import dev.reknit.cli.Reknit;
+import dev.reknit.cluster.Cluster;
+import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.runtime.durable.Backups;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.quorum.Quorum;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.SynchronousQueue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+/** Runs one command for each line of stdin, and prints its result. Objects are constructed on first use. */
+public final class Console {
+    /** The line that ends each result. */
+    public static final String END = "--";
+
+    /** Has no port, since fixtures record it. The driver finds the server in a service file. */
+    public static final String DATABASE = "jdbc:postgresql://?service=fixture";
+
+    private final Map<String, Object> objects = new HashMap<>();
+
+    /** Keeps messages in the outbox until a command takes them. */
+    private final BlockingQueue<String> mails = new SynchronousQueue<>();
+
+    private Console() {}
+
+    /** Exits with 0 at the end of the input, and with 1 after the first command that fails. */
+    public static void main(String[] arguments) {
+        Console console = new Console();
+        try (BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                String[] words = line.split(" ", -1);
+                System.out.println(console.run(words[0], Arrays.copyOfRange(words, 1, words.length)) + "\n" + END);
+            }
+        } catch (Exception | LinkageError e) {
+            e.printStackTrace();
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private Object run(String command, String[] with) throws Exception {
+        return switch (command) {
+            case "state" ->
+                shop() + "\naccounts " + accounts() + "\ntickets " + tickets().list();
+            case "recovered" -> shop().isRecovered();
+            case "stock" -> done(() -> shop().stock(Integer.parseInt(with[0])));
+            case "order" -> done(() -> shop().order(line(with)));
+            case "cancel" -> cancel(line(with));
+            case "visit" -> done(shop()::visit);
+            case "mail" -> mails.take();
+            case "accounts" -> accounts();
+            case "deposit" -> account(with[0]).deposit(Long.parseLong(with[1]));
+            case "delete" -> done(() -> delete(with[0]));
+            case "pay" -> Teller.pay(shop(), account(with[0]));
+            case "reward" -> Teller.reward(account(with[0]), audit());
+            case "audit" -> audit();
+            case "ticket" -> tickets().issue();
+            case "lock" ->
+                Teller.locked(
+                        () -> Stream.of(with).forEach(owner -> account(owner).deposit(1)));
+            case "checkpoint" -> Checkpoints.checkpointAll();
+            case "backup" -> Backups.now().number();
+            case "connect" -> done(this::dataSource);
+            case "book" -> Teller.book(account(with[0]), dataSource());
+            case "halt-after-commit" -> done(database()::haltAfterCommit);
+            case "login" -> sessions().logIn(with[0]);
+            case "count" -> done(() -> countConcurrently(Integer.parseInt(with[0])));
+            case "sessions" -> sessions().list();
+            case "lead" -> done(() -> Cluster.of("default").lead(with[0]));
+            case "get", "set" -> register(with);
+            case "policies" -> new Policies().run();
+            case "reknit" -> commandLine(with);
+            default -> throw new IllegalArgumentException("Unknown command: " + command);
+        };
+    }
+
+    private static String done(Runnable task) {
+        task.run();
+        return "done";
+    }
+
+    private static Shop.Line line(String[] with) {
+        return new Shop.Line(with[0], new BigDecimal(with[1]), LocalDate.of(2030, 1, 2));
+    }
+
+    private String cancel(Shop.Line line) {
+        try {
+            shop().orderAndFail(line);
+            return "ordered";
+        } catch (IllegalStateException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    private List<Account> accounts() {
+        return Checkpoints.keys(Account.class).stream().map(this::account).toList();
+    }
+
+    private void delete(String owner) {
+        Checkpoints.release(account(owner));
+        Checkpoints.delete(Account.class, owner);
+    }
+
+    /** Concurrent calls share entries of the Raft log. */
+    private void countConcurrently(int calls) {
+        Sessions sessions = sessions();
+        Stream.generate(() -> CompletableFuture.runAsync(sessions::count, task -> new Thread(task).start()))
+                .limit(calls)
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static String register(String[] with) {
+        try (Quorum quorum =
+                Quorum.open(List.of(System.getProperty("reknit.locks.members").split(",", -1)))) {
+            String value = quorum.get(with[0]);
+            return with.length == 1
+                    ? String.valueOf(value)
+                    : String.valueOf(quorum.compareAndSet(with[0], value, with[1]));
+        }
+    }
+
+    private static String commandLine(String[] arguments) {
+        StringWriter output = new StringWriter();
+        if (Reknit.run(new PrintWriter(output), new PrintWriter(output), arguments) != 0) {
+            throw new IllegalStateException(output.toString());
+        }
+        return output.toString();
+    }
+
+    private Shop shop() {
+        return once("shop", () -> new Shop(mails::put));
+    }
+
+    private Account account(String owner) {
+        return once("account " + owner, () -> new Account(owner));
+    }
+
+    private Audit audit() {
+        return once("audit", Audit::new);
+    }
+
+    private Tickets tickets() {
+        return once("tickets", Tickets::new);
+    }
+
+    private Sessions sessions() {
+        return once("sessions", Sessions::new);
+    }
+
+    private Database database() {
+        return once("database", Database::new);
+    }
+
+    private DataSource dataSource() {
+        Database database = database();
+        return once("data source", () -> AtomicDataSource.of(database));
+    }
+
+    @SuppressWarnings("unchecked")
+    private <T> T once(String name, Supplier<T> constructor) {
+        return (T) objects.computeIfAbsent(name, any -> constructor.get());
+    }
+}

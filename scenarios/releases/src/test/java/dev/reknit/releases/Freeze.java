@@ -1,0 +1,232 @@
+package dev.reknit.releases;
+
+import com.acme.released.Console;
+import dev.reknit.Journaled;
+import dev.reknit.samples.postgres.PostgresServer;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** Writes the fixtures of the release that is on the class path. The README of this module says how to run it. */
+public final class Freeze {
+    private final Path folder = Files.createTempDirectory("reknit-fixture");
+    private final Path target;
+
+    private Freeze(Path target) throws IOException {
+        this.target = target;
+    }
+
+    /** Takes the target folder, then the names of the fixtures. */
+    public static void main(String[] arguments) throws Exception {
+        freezeClasses(Files.createDirectories(Path.of(arguments[0])));
+        for (String name : List.of(arguments).subList(1, arguments.length)) {
+            Freeze freeze = new Freeze(Path.of(arguments[0]));
+            switch (name) {
+                case "store" -> freeze.store();
+                case "backups" -> freeze.backups();
+                case "site" -> freeze.site();
+                case "quorum" -> freeze.quorum(Setup.FOLDER_MEMBERS, "quorum");
+                case "cluster" -> freeze.cluster();
+                case "database" -> freeze.database();
+                default -> throw new IllegalArgumentException("Unknown fixture: " + name);
+            }
+            freeze.pack(name);
+        }
+    }
+
+    private static void freezeClasses(Path target) throws Exception {
+        Files.copy(jarOf(Console.class), target.resolve("woven.jar"), StandardCopyOption.REPLACE_EXISTING);
+        List<String> annotations = new ArrayList<>();
+        try (FileSystem jar = FileSystems.newFileSystem(jarOf(Journaled.class))) {
+            for (Path each : tree(jar.getPath("dev"))) {
+                String name = each.toString().replace('/', '.').replaceFirst("\\.class$", "");
+                if (Files.isRegularFile(each) && Class.forName(name).isAnnotation()) {
+                    annotations.add(name);
+                }
+            }
+        }
+        Files.write(target.resolve("annotations.txt"), annotations);
+    }
+
+    private static Path jarOf(Class<?> type) throws URISyntaxException {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    }
+
+    /** Leaves a full checkpoint, an increment and an atomic call. */
+    private static void writeCheckpoints(Application application) throws IOException {
+        application.run(
+                "stock 200", "order tea 3.50", "mail", "deposit ann 100", "deposit eve 5", "ticket", "checkpoint");
+        application.run("delete eve", "order jam 4.25", "checkpoint", "pay ann");
+    }
+
+    /** Leaves records that no checkpoint covers. The last orders and tickets exist only as calls. */
+    private static void writeJournal(Application application) throws IOException {
+        application.run("deposit bob 50", "order oil 9.00", "pay bob", "visit", "order rye 2.10", "cancel gin 20");
+        application.run("order fig 1.75", "order nut 6.40", "ticket", "ticket", "lock ann");
+    }
+
+    private void store() throws IOException {
+        try (Application application = start(Setup.LOCKS)) {
+            writeCheckpoints(application);
+            application.run("reward ann");
+            writeJournal(application);
+            expect("store", application.run("state"));
+        }
+    }
+
+    private void backups() throws IOException {
+        try (Application application = start(Setup.backedUp())) {
+            writeCheckpoints(application);
+            expect("backups-first", application.run("backup", "state"));
+            writeJournal(application);
+            expect("backups", application.run("backup", "state"));
+
+            Path files = folder.resolve("files");
+            Files.createDirectories(files.resolve("empty"));
+            Files.writeString(files.resolve("large.txt"), "unchanged\n".repeat(10_000));
+            Files.createSymbolicLink(files.resolve("link"), Path.of("large.txt"));
+            for (String name : List.of("first", "second")) {
+                Files.writeString(files.resolve("note.txt"), name);
+                application.run("reknit backup files --to plain --name " + name);
+                application.run("reknit backup files --to encrypted --key-variable KEYS --name " + name);
+            }
+        }
+        delete(folder.resolve("files"));
+        delete(folder.resolve("reknit-store"));
+    }
+
+    private void site() throws IOException {
+        try (Application application = start(Setup.shipped())) {
+            writeCheckpoints(application);
+            application.run("reknit standby site --to standby --once");
+            writeJournal(application);
+            expect("site", application.run("state"));
+        }
+    }
+
+    private void quorum(String members, String name) throws IOException {
+        try (Application application = start(Setup.quorum(members))) {
+            application.run("reknit quorum create " + members, "set active north", "set active south", "set mode open");
+            expect(name + "-token", application.run("lock", "lock", "lock"));
+            application.run("reknit quorum status " + members);
+        }
+    }
+
+    private void cluster() throws IOException {
+        List<Integer> ports = Setup.freePorts();
+        Files.write(
+                folder.resolve("ports.txt"), ports.stream().map(String::valueOf).toList());
+        try (Application a = start(Setup.member("a", ports));
+                Application b = start(Setup.member("b", ports));
+                Application c = start(Setup.member("c", ports))) {
+            b.send("sessions");
+            // This member never constructs the object, so its snapshot has calls in place of a state.
+            c.send("accounts");
+            a.run("sessions");
+            b.receive();
+            c.receive();
+            a.run("login ann", "lock", "count 20");
+            while (snapshots() < 3) {
+                a.run("count 1");
+            }
+            b.run("login bob", "count 8");
+            expect("cluster-token", a.run("login cy", "lock dan"));
+            c.run("accounts");
+            expect("cluster", b.run("sessions"));
+        }
+    }
+
+    private long snapshots() throws IOException {
+        return tree(folder).stream()
+                .filter(each -> each.toString().endsWith(".md5"))
+                .map(Path::getParent)
+                .distinct()
+                .count();
+    }
+
+    private void database() throws Exception {
+        try (PostgresServer server = new PostgresServer()) {
+            Setup.connect(folder, server);
+            Setup.execute(server, "create table booking (amount int)");
+            try (Application application = start(Setup.database(false))) {
+                writeCheckpoints(application);
+                writeJournal(application);
+                expect("database-token", application.run("lock"));
+                expect("database", application.run("state"));
+            }
+            try (Application application = start(Setup.database(true))) {
+                application.run("deposit ann 7", "checkpoint", "deposit ann 1", "deposit bob 9");
+            }
+            try (Application application = start()) {
+                application.run("connect", "book ann", "halt-after-commit", "book ann");
+            }
+            quorum(Setup.MIXED_MEMBERS, "database-quorum");
+            dump(server);
+            Files.delete(folder.resolve(Setup.SERVICE_FILE));
+        }
+    }
+
+    private void dump(PostgresServer server) throws IOException, InterruptedException {
+        Process dump = new ProcessBuilder(
+                        "pg_dump", "--inserts", "--no-owner", server.url().substring("jdbc:".length()))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        // Without comments and psql commands, so that JDBC can run it.
+        Files.write(
+                folder.resolve("tables.sql"),
+                dump.inputReader()
+                        .lines()
+                        .filter(line -> !line.matches("|--.*|\\\\.*"))
+                        .toList());
+        if (dump.waitFor() != 0) {
+            throw new IOException("pg_dump failed");
+        }
+    }
+
+    private Application start(String... settings) throws IOException {
+        return new Application(System.getProperty("java.class.path"), folder, settings);
+    }
+
+    private void expect(String name, String value) throws IOException {
+        Files.writeString(target.resolve(name + ".txt"), value + "\n");
+    }
+
+    private void pack(String name) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(target.resolve(name + ".zip")))) {
+            for (Path each : tree(folder)) {
+                String path = folder.relativize(each).toString();
+                if (path.endsWith(".stderr")) {
+                    Files.copy(each, System.err);
+                } else if (Files.isRegularFile(each)) {
+                    zip.putNextEntry(new ZipEntry(path));
+                    Files.copy(each, zip);
+                } else if (!path.isEmpty()) {
+                    zip.putNextEntry(new ZipEntry(path + "/"));
+                }
+            }
+        }
+        delete(folder);
+    }
+
+    static List<Path> tree(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.sorted().toList();
+        }
+    }
+
+    static void delete(Path root) throws IOException {
+        List<Path> all = tree(root);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            Files.delete(all.get(i));
+        }
+    }
+}

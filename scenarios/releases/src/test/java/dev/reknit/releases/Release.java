@@ -1,0 +1,56 @@
+package dev.reknit.releases;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** The fixtures of one release. */
+record Release(Path folder) {
+    /** The runtime of this build, and the application as this build wove it. */
+    static final String THIS_BUILD = System.getProperty("java.class.path");
+
+    static List<Release> all() throws IOException, URISyntaxException {
+        try (Stream<Path> folders = Files.list(Path.of(
+                Objects.requireNonNull(Release.class.getResource("/releases")).toURI()))) {
+            return folders.sorted().map(Release::new).toList();
+        }
+    }
+
+    Path wovenJar() {
+        return folder.resolve("woven.jar");
+    }
+
+    /** The runtime of this build, and the application as the release wove it. */
+    String wovenClasses() {
+        return wovenJar() + File.pathSeparator + THIS_BUILD;
+    }
+
+    /** Returns a value that the release printed before it was killed. */
+    String expected(String name) throws IOException {
+        return String.join("\n", Files.readAllLines(folder.resolve(name + ".txt")));
+    }
+
+    void unpack(String name, Path target) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(folder.resolve(name + ".zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(target.resolve(entry.getName()));
+                } else {
+                    Files.copy(zip, target.resolve(entry.getName()));
+                }
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return folder.getFileName().toString();
+    }
+}

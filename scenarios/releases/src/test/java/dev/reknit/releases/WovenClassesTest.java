@@ -1,0 +1,52 @@
+package dev.reknit.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Classes that a release wove run on this runtime. {@link StoredDataTest} runs the durable ones. */
+class WovenClassesTest {
+    @EachRelease
+    void policies_takeEffect(Release release, @TempDir Path folder) throws IOException {
+        try (Application application = new Application(release.wovenClasses(), folder, Setup.LOCKS)) {
+            assertThat(application.run("policies").lines())
+                    .containsExactly(
+                            "retry 3",
+                            "stage 2",
+                            "fallback substitute",
+                            "breaker IllegalStateException CircuitBreakerOpenException",
+                            "rate limit admitted RateLimitException",
+                            "timeout TimeoutException",
+                            "bulkhead BulkheadException",
+                            "hedge true",
+                            "redundant up substitute",
+                            "probe true",
+                            "rollback IllegalStateException []",
+                            "backed up IllegalStateException before",
+                            "leader true",
+                            "locked true");
+        }
+    }
+
+    @EachRelease
+    void fixture_usesEveryAnnotationOfItsRelease(Release release) throws IOException {
+        StringBuilder classFiles = new StringBuilder();
+        try (FileSystem jar = FileSystems.newFileSystem(release.wovenJar())) {
+            for (Path each : Freeze.tree(jar.getPath("com"))) {
+                if (Files.isRegularFile(each)) {
+                    classFiles.append(Files.readString(each, StandardCharsets.ISO_8859_1));
+                }
+            }
+        }
+        assertThat(release.expected("annotations").lines())
+                .filteredOn(name -> classFiles.indexOf("L" + name.replace('.', '/') + ";") < 0)
+                .as("unused annotations; @InUnit only annotates the attributes of the others")
+                .containsExactly("dev.reknit.InUnit");
+    }
+}
