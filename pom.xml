@@ -618,7 +618,9 @@
                         <version>3.12.0</version>
                         <configuration>
                             <skip>${unpublished}</skip>
-                            <doclint>all,-missing</doclint>
+                            <doclint>none</doclint>
+                            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+                            <use>false</use>
                             <quiet>true</quiet>
                             <detectOfflineLinks>false</detectOfflineLinks>
                             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>

@@ -210,4 +210,25 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- Only the entry point is documented; all other classes are internal. -->
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <configuration>
+                            <legacyMode>true</legacyMode>
+                            <sourceFileIncludes>
+                                <sourceFileInclude>**/ReknitAgent.java</sourceFileInclude>
+                            </sourceFileIncludes>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -138,5 +138,23 @@
                 </dependency>
             </dependencies>
         </profile>
+        <!-- Only the entry point is documented; all other classes are internal. -->
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <configuration>
+                            <legacyMode>true</legacyMode>
+                            <sourceFileIncludes>
+                                <sourceFileInclude>**/ReknitPlugin.java</sourceFileInclude>
+                            </sourceFileIncludes>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 </project>

@@ -56,6 +56,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Policies are looked up when they are first needed. Where they cannot be put together, an error
  * is logged and the method runs unguarded; if a class of the runtime is missing, the call fails instead.
  * Safe for use by several threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class Gate {
     private final GuardTarget target;

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A woven method as the runtime sees it: its class, its annotations, and the methods beside it.
  * Immutable.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class GuardedMethod implements Guarded {
     /** What the name of the method that holds the original body begins with. */

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The runtime's own are named in code, here and in {@link Providers}, because a merged jar may lose service files.
  * Each jar of the runtime also lists the classes that are loaded by name in a service file named after this class. That
  * file is never loaded: it makes the Shade plugin keep them when it minimizes a jar.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Parts {
     private Parts() {}

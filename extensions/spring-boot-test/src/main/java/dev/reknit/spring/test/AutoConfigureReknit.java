@@ -2,6 +2,7 @@ package dev.reknit.spring.test;
 
 import dev.reknit.spring.ReknitAutoConfiguration;
 import dev.reknit.testkit.ReknitExtension;
+import dev.reknit.testkit.ReknitTest;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;

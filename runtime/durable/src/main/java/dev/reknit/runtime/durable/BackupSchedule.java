@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Backs up a store as {@code reknit.store.<name>.backup.…} says ({@code docs/backup.md}). Between two backups, the log is kept that the next one has not got
  * yet: so together they have all of it, and the store can be restored to any moment. Safe for use by several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class BackupSchedule {
     private static final String PART = "backup";

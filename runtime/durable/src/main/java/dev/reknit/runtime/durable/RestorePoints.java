@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.StoreException;
 import java.lang.ref.Reference;
 import java.time.Instant;
 import java.util.List;

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An object is made when it is first referred to, by its class's code, which takes the final fields; its other fields and its contents are
  * read later, in a {@link LoadOrder}. What asks its elements for their hash or order gets them last, in {@link DeferredContents}.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GraphDecoding {
     /** How deep final fields may lead before what they refer to is made the other way round. */

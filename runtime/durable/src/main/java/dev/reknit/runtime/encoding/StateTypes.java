@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The classes that saved state may have objects of: those it was given by name, other records, enums and woven classes of the application if it says so, the
  * platform's values and collections, and those with a {@link StateCodec}. Of no other is an object ever made, whatever the bytes say. Safe for use by
  * several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class StateTypes {
     private final Map<String, Class<?>> byName = new ConcurrentHashMap<>();

@@ -7,7 +7,11 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the values of an object's fields, or of a call's arguments, in order. Called by woven code. For one thread. */
+/**
+ * Takes the values of an object's fields, or of a call's arguments, in order. Called by woven code. For one thread.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
 public sealed class StateWriter permits FieldSum {
     private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);

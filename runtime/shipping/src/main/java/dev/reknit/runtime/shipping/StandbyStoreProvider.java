@@ -26,7 +26,7 @@ import java.util.Set;
  * @hidden Internal; not part of the API.
  */
 public final class StandbyStoreProvider implements StoreProvider {
-    /** Called by {@link Stores}. */
+    /** Called by {@code Stores}. */
     public StandbyStoreProvider() {}
 
     @Override

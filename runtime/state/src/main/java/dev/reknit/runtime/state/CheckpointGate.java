@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Where the annotation cannot be read, an error is logged once and the method runs unguarded.
  * Safe for use by several threads.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class CheckpointGate {
     private final MethodHandles.Lookup lookup;

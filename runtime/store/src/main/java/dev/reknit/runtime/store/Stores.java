@@ -138,6 +138,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @return null if it is one that {@link #named(String, ClassLoader)} gives
      * @throws IllegalArgumentException if what is configured for it is not allowed
      * @throws StoreException if it cannot be opened; asking again tries again
+     * @hidden Internal; not part of the API.
      */
     public synchronized @Nullable SharedStore shared(String name, @Nullable ClassLoader loader) {
         if (open.containsKey(name)) {
@@ -156,6 +157,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     /**
      * The store of a name, if several processes have its objects at the same time. As {@link #shared}.
+     *
+     * @hidden Internal; not part of the API.
      */
     public synchronized @Nullable ReplicatedStore replicated(String name, @Nullable ClassLoader loader) {
         if (open.containsKey(name)) {
@@ -177,6 +180,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      *
      * @param name of the shared store, whose {@code onFailure} counts
      * @param own a name for the object's
+     * @hidden Internal; not part of the API.
      */
     public Store add(String name, String own, Store store, @Nullable ClassLoader loader) {
         OnFailure onFailure = settings(name, providers(loader), loader).choice(ON_FAILURE, OnFailure.FAIL);
@@ -236,7 +240,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return new StoreSettings(name, "", words(providers), loader, environment.configuration());
     }
 
-    /** What can be set for a store itself, of whichever type that a class loader sees. */
+    /**
+     * What can be set for a store itself, of whichever type that a class loader sees.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public static Set<String> words(@Nullable ClassLoader loader) {
         return words(providers(loader));
     }
@@ -259,6 +267,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      *
      * @param loader whose {@code reknit.properties} counts, too
      * @throws IllegalArgumentException if it is set to something else
+     * @hidden Internal; not part of the API.
      */
     public Set<Long> givenUp(String name, @Nullable ClassLoader loader) {
         StoreSettings settings = settings(name, providers(loader), loader);
@@ -279,17 +288,26 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * What is configured for something that belongs to a store: {@code reknit.store.<name>.<part>.<word>}.
      *
      * @param loader whose {@code reknit.properties} counts, too
+     * @hidden Internal; not part of the API.
      */
     public StoreSettings part(String name, String part, Set<String> words, @Nullable ClassLoader loader) {
         return new StoreSettings(name, part + ".", words, loader, environment.configuration());
     }
 
-    /** What is configured for a store itself. */
+    /**
+     * What is configured for a store itself.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public StoreSettings settings(String name, @Nullable ClassLoader loader) {
         return settings(name, providers(loader), loader);
     }
 
-    /** Has the log of an open store be kept from a position on, since a backup has not got it yet. */
+    /**
+     * Has the log of an open store be kept from a position on, since a backup has not got it yet.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public synchronized void keepLog(String name, long position) {
         if (open.get(name) instanceof NamedStore store) {
             store.keepFrom(position);
@@ -301,12 +319,21 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return new LinkedHashMap<>(open);
     }
 
-    /** Has something done each time before the stores are closed, in the order in which it was asked for. What it throws is logged. */
+    /**
+     * Has something done each time before the stores are closed, in the order in which it was asked for. What it throws
+     * is logged.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public synchronized void beforeClosing(Runnable task) {
         beforeClosing.add(task);
     }
 
-    /** Has something done when the program ends. What it throws is logged. */
+    /**
+     * Has something done when the program ends. What it throws is logged.
+     *
+     * @hidden Internal; not part of the API.
+     */
     public synchronized void atEnd(Runnable task) {
         atEnd.add(task);
     }
@@ -327,6 +354,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /**
      * The program ends: does what was asked for. The stores stay open until the process is gone, since the JVM runs all shutdown hooks at once, and that of a
      * server lets requests come to their end.
+     *
+     * @hidden Internal; not part of the API.
      */
     public void end() {
         for (Runnable each : tasks(atEnd)) {
@@ -339,6 +368,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * Closes all stores because the application ends.
      *
      * @deprecated Use {@link dev.reknit.runtime.Reknit#shutdown()}.
+     * @hidden Internal; not part of the API.
      */
     @Deprecated
     public void closeAtEnd() {
@@ -350,6 +380,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * Returns whether {@link #closeAtEnd()} was called.
      *
      * @deprecated Stores stay open while the JVM shuts down.
+     * @hidden Internal; not part of the API.
      */
     @Deprecated
     public boolean isAtEnd() {
