@@ -236,9 +236,10 @@ class ArchitectureTest {
     /** By package of the runtime, the others that it uses; the root is "". */
     private static Map<String, Set<String>> arrowsOfTheRuntime() {
         Map<String, Set<String>> arrows = new TreeMap<>();
-        for (String each : List.of("context", "event", "input", "internal", "metrics", "time")) {
+        for (String each : List.of("event", "input", "internal", "metrics", "time")) {
             arrows.put(each, Set.of());
         }
+        arrows.put("context", Set.of("event"));
         arrows.put("view", Set.of("time"));
         arrows.put("config", Set.of("event", "time", "view"));
         arrows.put("", Set.of("config", "context", "event", "input", "metrics", "time", "view"));

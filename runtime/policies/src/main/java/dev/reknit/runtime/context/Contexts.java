@@ -2,6 +2,8 @@ package dev.reknit.runtime.context;
 
 import dev.reknit.runtime.context.ContextCarrier.Captured;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Providers;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -93,7 +95,7 @@ public final class Contexts {
         } catch (Throwable broken) {
             String type = part.getClass().getName();
             if (REPORTED.add(type)) {
-                System.err.println("reknit: context carrier " + type + " failed and carries nothing: " + broken);
+                ErrorStream.print(RuntimeCode.CONTEXT_CARRIER_FAILED.with(type, broken));
             }
             return null;
         }
@@ -140,7 +142,7 @@ public final class Contexts {
                 }
             } catch (ServiceConfigurationError | LinkageError missing) {
                 if (REPORTED.add(String.valueOf(missing.getMessage()))) {
-                    System.err.println("reknit: a context carrier is left out: " + missing);
+                    ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with("ContextCarrier", missing));
                 }
             }
         }
