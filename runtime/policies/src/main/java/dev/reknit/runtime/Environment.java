@@ -284,7 +284,7 @@ public final class Environment {
     void closeParts() {
         for (Object each : ownerOfParts().parts.values()) {
             if (each instanceof ClosedOnShutdown part) {
-                part.close();
+                part.shutdown();
             }
         }
     }

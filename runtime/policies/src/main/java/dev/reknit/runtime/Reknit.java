@@ -75,8 +75,9 @@ public final class Reknit {
      * server, or before closing a connection pool that a store uses. It is not needed when the JVM exits, or with the
      * Spring Boot starter.
      *
-     * <p>Existing durable objects reject journaled calls afterwards; constructing one again reopens its store. Policies
-     * keep working. A store that fails to close is logged, and the others are still closed. The method is idempotent.
+     * <p>Existing durable objects reject journaled calls afterwards; constructing one again reopens its store, unless
+     * that was bound by the application, which has to bind it again. Policies keep working. A store that fails to close
+     * is logged, and the others are still closed. The method is idempotent.
      */
     public static void shutdown() {
         Environment environment = Environment.current();

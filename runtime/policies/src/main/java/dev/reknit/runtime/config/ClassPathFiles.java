@@ -26,8 +26,8 @@ final class ClassPathFiles {
     private final Map<ClassLoader, Copies> byLoader = new WeakHashMap<>();
     private final Consumer<? super ConfigurationEvent> events;
 
-    private record Copies(List<Source> sources, Set<String> places) {
-        static final Copies NONE = new Copies(List.of(), Set.of());
+    private record Copies(List<Source> sources, Set<String> places, List<UnreadFile> unread) {
+        static final Copies NONE = new Copies(List.of(), Set.of(), List.of());
     }
 
     /**
@@ -42,6 +42,11 @@ final class ClassPathFiles {
     /** What classes of a loader see. */
     synchronized List<Source> of(@Nullable ClassLoader loader) {
         return copies(loader).sources();
+    }
+
+    /** Returns the files that {@link #of} leaves out because they cannot be read. */
+    synchronized List<UnreadFile> unread(@Nullable ClassLoader loader) {
+        return copies(loader).unread();
     }
 
     /** Forgets what was read. */
@@ -69,13 +74,14 @@ final class ClassPathFiles {
     private Copies read(ClassLoader loader, Copies ofParents) {
         List<Source> sources = new ArrayList<>();
         Set<String> places = new HashSet<>(ofParents.places());
+        List<UnreadFile> unread = new ArrayList<>(ofParents.unread());
         for (URL each : find(loader)) {
             if (places.add(each.toExternalForm())) {
-                read(each, sources);
+                read(each, sources, unread);
             }
         }
         sources.addAll(ofParents.sources());
-        return new Copies(List.copyOf(sources), places);
+        return new Copies(List.copyOf(sources), places, List.copyOf(unread));
     }
 
     private List<URL> find(ClassLoader loader) {
@@ -88,7 +94,7 @@ final class ClassPathFiles {
         }
     }
 
-    private void read(URL place, List<Source> into) {
+    private void read(URL place, List<Source> into, List<UnreadFile> unread) {
         String name = place.getProtocol().equals("file") ? place.getPath() : place.toExternalForm();
         try {
             URLConnection connection = place.openConnection();
@@ -103,6 +109,7 @@ final class ClassPathFiles {
                 }
             }
         } catch (IOException | RuntimeException failure) {
+            unread.add(UnreadFile.of(name, failure));
             events.accept(new ConfigurationEvent.Unreadable(name, String.valueOf(failure.getMessage())));
         }
     }

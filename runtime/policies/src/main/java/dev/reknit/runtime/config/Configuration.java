@@ -175,6 +175,23 @@ public final class Configuration {
     }
 
     /**
+     * Checks that no settings are missing, before something is opened whose defaults would put data in the wrong place.
+     *
+     * @param subject for the message, such as {@code store default}
+     * @throws IllegalArgumentException if a file exists but could not be read, and has no earlier values in effect
+     * @hidden Internal; not part of the API.
+     */
+    public void checkReadable(String subject, @Nullable ClassLoader loader) {
+        UnreadFile file = sources.unread(loader);
+        tellUnreadable();
+        if (file != null) {
+            throw new IllegalArgumentException("Cannot open " + subject + ": its settings may be in " + file.name()
+                    + ", which cannot be read: " + file.reason()
+                    + ". Fix or remove the file, then restart or call Reknit.configuration().reload()");
+        }
+    }
+
+    /**
      * Sets a value, in place of one that was set for the key before.
      *
      * @throws IllegalArgumentException if the key names no policy or attribute that there is, or the value cannot be parsed; nothing has changed

@@ -51,6 +51,15 @@ final class Sources {
         return common().over(classPath.of(loader));
     }
 
+    /** Returns a file whose settings are missing from {@link #of}, or null if there is none. */
+    synchronized @Nullable UnreadFile unread(@Nullable ClassLoader loader) {
+        common();
+        UnreadFile working = file.unread();
+        return working != null
+                ? working
+                : classPath.unread(loader).stream().findFirst().orElse(null);
+    }
+
     private Settings common() {
         Settings known = common;
         return known != null ? known : readFirst();

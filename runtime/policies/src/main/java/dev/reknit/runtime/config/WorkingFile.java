@@ -3,6 +3,7 @@ package dev.reknit.runtime.config;
 import dev.reknit.runtime.event.ConfigurationEvent;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -23,6 +24,8 @@ final class WorkingFile {
     private Stamp read = Stamp.ABSENT;
     private Stamp seen = Stamp.ABSENT;
     private Source settings = Source.of(List.of());
+    private boolean wasParsed;
+    private @Nullable UnreadFile unread;
 
     /** How a file looks from outside; {@link #ABSENT} if there is none. */
     private record Stamp(
@@ -56,6 +59,12 @@ final class WorkingFile {
         return settings;
     }
 
+    /** Returns null if the file is absent, or if settings from it are in effect. */
+    @Nullable
+    UnreadFile unread() {
+        return unread;
+    }
+
     /** Looks whether it has changed since it was read, and has come to rest. */
     boolean isToBeRead() {
         Stamp now = Stamp.of(path);
@@ -70,10 +79,17 @@ final class WorkingFile {
         try {
             PropertiesFile file = PropertiesFile.read(path.toString(), Files.readAllBytes(path));
             settings = Source.of(file.settings());
+            wasParsed = true;
+            unread = null;
             ConfigurationEvent.Doubtful.tell(path.toString(), file.doubt(), events);
         } catch (NoSuchFileException absent) {
             settings = Source.of(List.of());
+            wasParsed = false;
+            unread = Files.isSymbolicLink(path) ? UnreadFile.of(path.toString(), absent) : null;
         } catch (IOException | RuntimeException failure) {
+            // Reading also fails without a file, if the user has no access to the working directory.
+            boolean exists = !(failure instanceof SecurityException) && Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+            unread = exists && !wasParsed ? UnreadFile.of(path.toString(), failure) : null;
             events.accept(new ConfigurationEvent.Unreadable(path.toString(), String.valueOf(failure.getMessage())));
         }
         // What was written while it was read is read the next time.

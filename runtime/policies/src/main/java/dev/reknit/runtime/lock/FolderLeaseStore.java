@@ -175,10 +175,7 @@ public final class FolderLeaseStore implements LeaseStore {
         return Path.of(System.getProperty("java.io.tmpdir"), "reknit-locks-" + System.getProperty("user.name"));
     }
 
+    /** Leaves each lease to its holder, which cannot notice a loss and so must keep it until its call ends. */
     @Override
-    public void close() {
-        for (String each : Set.copyOf(held.keySet())) {
-            release(each, 0);
-        }
-    }
+    public void close() {}
 }

@@ -87,7 +87,15 @@ final class Leadership implements AutoCloseable {
         if (renewal != null) {
             renewal.stop();
         }
-        if (known != null && known.whyLost() == null && !known.isUsed()) {
+        if (known != null && known.isForGood()) {
+            known.whenUnused(() -> resign(known)); // It would never expire.
+        } else if (known != null && known.whyLost() == null) {
+            resign(known);
+        }
+    }
+
+    private synchronized void resign(Lease known) {
+        if (known.equals(lease) && !known.isUsed()) {
             lease = null;
             asked = false;
             store.release(name, known.number());

@@ -45,6 +45,7 @@ public final class Lease {
     private final AtomicInteger holds = new AtomicInteger(1);
 
     private volatile Runnable giveBack = () -> {};
+    private @Nullable Runnable afterLastCall;
 
     /**
      * The leases of a thread, the innermost first.
@@ -209,6 +210,17 @@ public final class Lease {
         return !threads.isEmpty();
     }
 
+    /** Runs a task once no thread runs under this lease, which may be at once. */
+    void whenUnused(Runnable task) {
+        synchronized (this) {
+            if (isUsed()) {
+                afterLastCall = task;
+                return;
+            }
+        }
+        task.run();
+    }
+
     /** A thread begins to run under it. */
     void enter() {
         push(null);
@@ -227,6 +239,7 @@ public final class Lease {
     /** The thread that has entered last is done. An interrupt that came from here ends with its outermost call. */
     void leave() {
         CURRENT.set(withoutCall(CURRENT.get()));
+        Runnable task;
         synchronized (this) {
             threads.remove(Thread.currentThread());
             if (lost != null
@@ -234,6 +247,10 @@ public final class Lease {
                     && interrupted.remove(Thread.currentThread())) {
                 boolean unused = Thread.interrupted();
             }
+            task = threads.isEmpty() ? afterLastCall : null;
+        }
+        if (task != null) {
+            task.run();
         }
     }
 

@@ -32,6 +32,9 @@ public final class LeaseRegistry implements AutoCloseable {
     private final Set<TransactionWatch> watches = new CopyOnWriteArraySet<>();
     private @Nullable LeaseStore store;
 
+    /** Whether the application supplies the store. The configured one would not exclude the same programs. */
+    private boolean wasSupplied;
+
     /** Is there as long as the store is, so that an application that closes this can be unloaded. */
     private @Nullable Thread atEnd;
 
@@ -55,6 +58,7 @@ public final class LeaseRegistry implements AutoCloseable {
                     "There is a store of leases already. Set it before the first call that needs one");
         }
         store = other;
+        wasSupplied = true;
     }
 
     /**
@@ -137,6 +141,11 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     private LeaseStore open(@Nullable ClassLoader loader) {
+        if (wasSupplied) {
+            throw new IllegalStateException("The lock store that was passed to LeaseRegistry.use is closed. "
+                    + "Pass a new one, or call Reknit.shutdown() after the last call that needs a lock");
+        }
+        environment.configuration().checkReadable("the lock store", loader);
         Map<String, LeaseStoreProvider> providers = new TreeMap<>();
         Parts.of(LeaseStoreProvider.class, loader).forEach(each -> providers.putIfAbsent(each.type(), each));
         Map<String, Setting> configured = environment.configuration().named(PREFIX, words(loader), loader);
@@ -192,7 +201,7 @@ public final class LeaseRegistry implements AutoCloseable {
         }
     }
 
-    /** Gives back what this program leads. What is asked for later is opened anew. */
+    /** Gives up leaderships and closes the store. A configured store is reopened when it is needed again. */
     @Override
     public synchronized void close() {
         Thread hook = atEnd;

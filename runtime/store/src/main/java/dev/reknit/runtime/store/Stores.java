@@ -40,7 +40,12 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
-    private boolean hooked;
+    private final Set<String> bound = new HashSet<>();
+
+    /** Names whose bound store was shut down. The configuration would open a different, empty store for them. */
+    private final Set<String> toBindAgain = new HashSet<>();
+
+    private @Nullable Thread hook;
     private volatile boolean closedAtEnd;
 
     private Stores(Environment environment) {
@@ -70,7 +75,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Gives a store a name. What is configured for that name has no effect, but for {@code onFailure} and {@code ship}. It is closed with the others, by {@link #close}.
+     * Gives a store a name. It is closed with the others, by {@link #close}. Of the store's own settings, only {@code
+     * onFailure} and {@code ship} apply; the thread's context class loader finds {@code reknit.properties} for them.
      *
      * @throws IllegalStateException if there is one of that name
      */
@@ -79,9 +85,13 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             throw new IllegalStateException(
                     "There is a store " + name + " already, in " + open.get(name) + ". Bind before its first use.");
         }
-        StoreSettings settings = settings(name, providers(null), null);
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        environment.configuration().checkReadable("store " + name, loader);
+        StoreSettings settings = settings(name, loader);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
         add(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
+        bound.add(name);
+        toBindAgain.remove(name);
     }
 
     /** Closes the store if it is refused. */
@@ -125,11 +135,22 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private Store add(String name, Store store) {
         open.put(name, store);
-        if (environment == Environment.system() && !hooked) {
-            hooked = true;
-            Runtime.getRuntime().addShutdownHook(new Thread(this::end, "reknit-end"));
+        if (environment == Environment.system() && hook == null) {
+            hook = new Thread(this::end, "reknit-end");
+            Runtime.getRuntime().addShutdownHook(hook);
         }
         return store;
+    }
+
+    /** A registered hook would keep the class loader of a stopped application alive. */
+    private synchronized void removeHook() {
+        try {
+            if (hook != null && open.isEmpty() && Runtime.getRuntime().removeShutdownHook(hook)) {
+                hook = null;
+            }
+        } catch (IllegalStateException exiting) {
+            // The hook has already started.
+        }
     }
 
     /**
@@ -147,7 +168,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         Optional<SharedStore> known = shared.get(name);
         if (known == null) {
             Map<String, StoreProvider> providers = providers(loader);
-            StoreSettings settings = settings(name, providers, loader);
+            StoreSettings settings = settingsToOpen(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).share(settings));
             known.ifPresent(each -> passOver(settings, each::close));
             shared.put(name, known);
@@ -167,7 +188,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         Optional<ReplicatedStore> known = replicated.get(name);
         if (known == null) {
             Map<String, StoreProvider> providers = providers(loader);
-            StoreSettings settings = settings(name, providers, loader);
+            StoreSettings settings = settingsToOpen(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).replicate(settings));
             known.ifPresent(each -> passOver(settings, each::close));
             replicated.put(name, known);
@@ -195,6 +216,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         Store store;
         synchronized (this) {
             store = open.remove(name);
+            bound.remove(name);
         }
         if (store != null) {
             attempt(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
@@ -214,7 +236,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private Store opened(String name, @Nullable ClassLoader loader) {
         Map<String, StoreProvider> providers = providers(loader);
-        StoreSettings settings = settings(name, providers, loader);
+        StoreSettings settings = settingsToOpen(name, providers, loader);
         StoreProvider provider = provider(providers, settings);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
         if (settings.text(TYPE, "").isEmpty() && !settings.text("url", "").isEmpty()) {
@@ -234,6 +256,16 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             readable.tellIfEnded();
             return readable;
         }
+    }
+
+    private StoreSettings settingsToOpen(
+            String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
+        if (toBindAgain.contains(name)) {
+            throw new IllegalStateException("Store " + name + " was bound by the application and closed by "
+                    + "Reknit.shutdown(). Bind it again, or shut down after the last use of its objects.");
+        }
+        environment.configuration().checkReadable("store " + name, loader);
+        return settings(name, providers, loader);
     }
 
     private StoreSettings settings(String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
@@ -349,6 +381,20 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
         takenShared().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
         takenReplicated().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
+        removeHook();
+    }
+
+    /**
+     * Closes all stores, and rejects the names of bound ones until they are bound again.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Override
+    public void shutdown() {
+        synchronized (this) {
+            toBindAgain.addAll(bound);
+        }
+        close();
     }
 
     /**
@@ -394,6 +440,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private synchronized Map<String, Store> taken() {
         Map<String, Store> all = new LinkedHashMap<>(open);
         open.clear();
+        bound.clear();
         return all;
     }
 

@@ -57,7 +57,8 @@ class FolderLeaseStoreTest {
         next.destroyForcibly().waitFor();
         here.release("a/b", second);
         assertThat(here.take("a/b", 2 * second).token()).isEqualTo(2 * second + 1);
-        here.close();
+        here.release("a/b", 2 * second + 1);
+        here.release("other", 0);
         assertThat(FolderLeaseStore.holders(folder)).isEmpty();
     }
 }

@@ -1,0 +1,117 @@
+package dev.reknit.runtime.lock;
+
+import static dev.reknit.runtime.Guard.policy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.LeaderOnly;
+import dev.reknit.Locked;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.Reknit;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.testkit.ReknitTest;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Stores and locks never silently lose their settings, their location or their exclusiveness. */
+@ReknitTest
+class OpeningAndShutdownTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void malformedFileOnTheClassPath_opensNeitherStoresNorLocks(Environment environment) throws IOException {
+        Stores stores = Stores.of(environment);
+        Reknit.configuration().set("reknit.store.a.onFailure", "MEMORY");
+        try (URLClassLoader parent = loaderWith("reknit.locks.user = corp\\ulla");
+                URLClassLoader loader = new URLClassLoader(new URL[0], parent)) {
+            String[] cause = {"reknit.properties", "line 1"};
+            assertThatThrownBy(() -> stores.shared("a", loader)).hasMessageContainingAll(cause);
+            assertThatThrownBy(() -> stores.replicated("a", loader)).hasMessageContainingAll(cause);
+            assertThatThrownBy(() -> stores.named("a", loader)).hasMessageContainingAll(cause);
+            assertThatThrownBy(() -> LeaseRegistry.of(environment).lock("a", loader))
+                    .hasMessageContainingAll(cause);
+        }
+    }
+
+    @Test
+    void boundStore_readsShippingSettingsFromTheClassPath(Environment environment) throws IOException {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        try (URLClassLoader loader = loaderWith("reknit.store.a.ship.to = ${SITE}")) {
+            thread.setContextClassLoader(loader);
+            assertThatThrownBy(() -> Stores.of(environment).bind("a", store())).hasMessageContaining("${SITE}");
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    @Test
+    void boundStore_isNotReplacedByAFolderAfterShutdown(Environment environment) {
+        Stores stores = Stores.of(environment);
+        stores.bind("a", store());
+        Reknit.shutdown();
+        Reknit.shutdown();
+
+        assertThatThrownBy(() -> stores.named("a")).hasMessageContaining("Bind it again");
+        stores.bind("a", store());
+        assertThat(stores.open()).containsEntry("a", stores.named("a"));
+    }
+
+    @Test
+    void suppliedLockStore_isNotReplacedAfterShutdown(Environment environment) {
+        LeaseRegistry registry = LeaseRegistry.of(environment);
+        registry.use(new MemoryLeaseStore());
+        Reknit.shutdown();
+
+        assertThatThrownBy(() -> registry.lock("a", null)).hasMessageContaining("LeaseRegistry.use");
+        registry.use(new MemoryLeaseStore());
+        assertThat(registry.lock("a", null).request().isDone()).isTrue();
+    }
+
+    @Test
+    void runningCall_keepsItsLockDuringShutdown() {
+        assertHeldUntilTheCallEnds(
+                "lock a", Guard.of("send", policy(Locked.class).with(Locked::value, "a")));
+    }
+
+    @Test
+    void runningCall_keepsItsLeadershipDuringShutdown() {
+        assertHeldUntilTheCallEnds(
+                "leader a", Guard.of("clean", policy(LeaderOnly.class).with(LeaderOnly::value, "a")));
+    }
+
+    private void assertHeldUntilTheCallEnds(String lease, Guard guard) {
+        Reknit.configuration().set("reknit.locks.folder", folder.toString());
+        FolderLeaseStore rival = new FolderLeaseStore(folder);
+        long[] during = {-1};
+        guard.run(() -> {
+            Reknit.shutdown();
+            during[0] = rival.take(lease).token();
+        });
+        long after = rival.take(lease).token();
+        rival.release(lease, after);
+
+        assertThat(during[0]).isZero();
+        assertThat(after).isPositive();
+    }
+
+    private URLClassLoader loaderWith(String properties) throws IOException {
+        Files.writeString(folder.resolve("reknit.properties"), properties);
+        return new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
+    }
+
+    private static Store store() {
+        return FolderStore.open(new SimulatedDisk().open(), FolderStoreSettings.DEFAULTS);
+    }
+}
