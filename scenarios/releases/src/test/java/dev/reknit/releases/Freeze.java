@@ -49,7 +49,9 @@ public final class Freeze {
         try (FileSystem jar = FileSystems.newFileSystem(jarOf(Journaled.class))) {
             for (Path each : tree(jar.getPath("dev"))) {
                 String name = each.toString().replace('/', '.').replaceFirst("\\.class$", "");
-                if (Files.isRegularFile(each) && Class.forName(name).isAnnotation()) {
+                // The jar may be that of the command line, which has the runtime, too.
+                boolean isTopLevel = Files.isRegularFile(each) && each.getNameCount() == 3;
+                if (isTopLevel && Class.forName(name).isAnnotation()) {
                     annotations.add(name);
                 }
             }
