@@ -237,7 +237,7 @@ final class CheckpointTask {
     }
 
     private EncodedCheckpoint encode(ChangedParts taken) {
-        GraphEncoding encoding = new GraphEncoding(unsaved.table(), records, base == null);
+        GraphEncoding encoding = GraphEncoding.forFile(unsaved.table(), records, base == null, durable.lock());
         written = encoding.written();
         long root = encoding.root(self);
         if (base != null) {

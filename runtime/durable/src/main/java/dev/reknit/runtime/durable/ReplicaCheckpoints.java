@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.encoding.FieldNotes;
+import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.StateHash;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
@@ -76,7 +77,24 @@ public final class ReplicaCheckpoints implements AutoCloseable {
             });
         }
         CheckpointHeader newest = chain.get(chain.size() - 1).header();
-        return new Saved(new ReplicaImage(newest.hash(), newest.root(), records, FieldNotes.NONE).bytes(), 0, later);
+        return new Saved(
+                new ReplicaImage(newest.hash(), newest.root(), withoutEdits(records, newest.root()), FieldNotes.NONE)
+                        .bytes(),
+                0,
+                later);
+    }
+
+    /** A member of the cluster may run a release that cannot read edits. */
+    private static EncodedRecords withoutEdits(EncodedRecords records, long root) {
+        GraphMerge merge = new GraphMerge();
+        records.forEach(merge::record);
+        if (!merge.hasEdits()) {
+            return records;
+        }
+        EncodedRecords merged = new EncodedRecords();
+        merge.keep(root);
+        merge.writeWithoutRevisions(merged);
+        return merged;
     }
 
     private @Nullable List<StoredCheckpoint> chain(Identity identity) {

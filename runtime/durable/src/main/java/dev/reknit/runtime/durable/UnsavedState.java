@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.SecondLook;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.collections.SpliceRecorder;
 import dev.reknit.runtime.store.StoreException;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +47,6 @@ final class UnsavedState implements ObjectTable.Listener {
     private final OutsideWrites told = new OutsideWrites();
     private final UnmarkedParts unmarked = new UnmarkedParts(this, table);
     private final CallChanges calls = new CallChanges(this, table, unmarked);
-    private final LoggedVolume volume = new LoggedVolume();
     private final ReflectedWrites reflected = new ReflectedWrites(this);
     private final SecondLooks looks = new SecondLooks(this);
 
@@ -235,6 +235,7 @@ final class UnsavedState implements ObjectTable.Listener {
         outside = true;
         if (durable.lock().isHeldByCurrentThread() && durable.replicas() == null && since == checkpoint.position()) {
             since = checkpoint.base();
+            table.forgetEdits();
             changed.add(checkpoint.parts());
             dirty = true;
         } else {
@@ -284,6 +285,7 @@ final class UnsavedState implements ObjectTable.Listener {
 
     /** What a comparison has found, or somebody has told: it was changed outside of calls. */
     void found(Object object) {
+        SpliceRecorder.distrust(object);
         drift.found();
         changed.changed(object);
         dirty = true;
@@ -348,6 +350,8 @@ final class UnsavedState implements ObjectTable.Listener {
             safe = NONE;
             underWay = ChangedParts.nothing();
             outsideUnderWay = false;
+            // If the file is lost, a reader takes an earlier checkpoint of the same position for it.
+            table.fileWritten(position > since);
             since = loggedSince ? since : position;
         }
     }
@@ -489,7 +493,6 @@ final class UnsavedState implements ObjectTable.Listener {
             LoggedCheckpointUndo.note(
                     log, new Enclosed(durable, position, taken.base() == 0 ? NONE : taken.base(), had));
         }
-        volume.add(taken, durable);
         SharedParts.tell(durable);
     }
 
@@ -509,7 +512,7 @@ final class UnsavedState implements ObjectTable.Listener {
         boolean whole = since == NONE || !changed.isKnown() || !underWay.isKnown();
         EncodedRecords records = new EncodedRecords();
         table.gatherReferred(true);
-        GraphEncoding encoding = new GraphEncoding(table, records, whole);
+        GraphEncoding encoding = GraphEncoding.forLog(table, records, whole, durable.lock());
         UndoLog paused = UndoLog.pause();
         try {
             long root = encoding.root(self);
@@ -537,6 +540,7 @@ final class UnsavedState implements ObjectTable.Listener {
         numberedBefore = Long.MAX_VALUE;
         since = whole ? NONE : since;
         changed.add(encoding.written());
+        table.forgetEdits(encoding.written());
     }
 
     /** A checkpoint that was taken is in the log, and ends at a position. */
@@ -546,6 +550,7 @@ final class UnsavedState implements ObjectTable.Listener {
         unmarked.forgetMet();
         logged.add(changed);
         logged.add(taken.encoding().written());
+        taken.encoding().logged();
         changed = ChangedParts.nothing();
         underWay = ChangedParts.nothing();
         outside = false;
@@ -719,6 +724,7 @@ final class UnsavedState implements ObjectTable.Listener {
         outsideUnderWay = false;
         dirty = true;
         looks.ofFile(null);
+        table.forgetEdits(written);
     }
 
     /**

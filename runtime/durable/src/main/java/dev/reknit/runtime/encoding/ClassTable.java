@@ -81,6 +81,10 @@ public final class ClassTable {
         });
     }
 
+    synchronized Descriptor descriptor(int number) {
+        return described.get(number - FIRST);
+    }
+
     /** How many classes there are. */
     public int size() {
         return size;

@@ -1,11 +1,14 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.state.InstanceLock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one checkpoint of a graph into records: a root and all it refers to that is not saved by the {@link ObjectTable}, and what has changed of
@@ -17,6 +20,9 @@ public final class GraphEncoding {
     private final RecordOutput output;
     private final StateWriter to;
     private final List<WrittenKeys> keys = new ArrayList<>();
+
+    /** Null if collections are written whole or by key only. */
+    private @Nullable EditWriter edits;
 
     /** Begins an encoding of what was changed since the one before. */
     public GraphEncoding(ObjectTable table, RecordSink sink) {
@@ -39,6 +45,33 @@ public final class GraphEncoding {
     }
 
     /**
+     * Begins an encoding for the log, which writes collections and arrays by their edits. Call {@link #logged} if it is
+     * committed; the next file then has to write all that it has {@linkplain #written written}, too.
+     *
+     * @param lock of the graph
+     */
+    public static GraphEncoding forLog(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
+        return new GraphEncoding(table, sink, whole).withEdits(lock, false);
+    }
+
+    /** The same for a file, which builds on files alone. Call {@link ObjectTable#fileWritten} if it gets durable. */
+    public static GraphEncoding forFile(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
+        return new GraphEncoding(table, sink, whole).withEdits(lock, true);
+    }
+
+    private GraphEncoding withEdits(InstanceLock lock, boolean forFile) {
+        edits = new EditWriter(table.histories(), output, lock, forFile);
+        return this;
+    }
+
+    /** Notes that the records are committed to the log, so that later edits there build on them. */
+    public void logged() {
+        if (edits != null) {
+            edits.logged();
+        }
+    }
+
+    /**
      * Writes an object and what it refers to, unless it is saved.
      *
      * @return the object's number
@@ -51,22 +84,22 @@ public final class GraphEncoding {
         }
         long number = table.add(root);
         to.queue().add(root, number);
-        drain(root);
+        drain(root, false);
         return number;
     }
 
     /**
-     * Writes all of an object again, if it is saved. Otherwise nothing: if it belongs to the graph, another object that has changed
-     * refers to it.
+     * Writes an object again, or its edits, if it is saved. Otherwise nothing: if it belongs to the graph, another
+     * object that has changed refers to it.
      *
      * @throws StateCaptureException as {@link #root}
      */
     public void changed(Object object) {
         long known = table.find(object);
-        if (known != 0) {
+        if (known != 0 && (edits == null || !edits.hasWritten(known))) {
             table.watch(object, known);
             to.queue().add(object, known);
-            drain(object);
+            drain(object, true);
         }
         Object shown = Serializers.of(object).shown(object);
         if (shown != null) {
@@ -75,8 +108,9 @@ public final class GraphEncoding {
     }
 
     /**
-     * Writes what a map has for some keys, or which of some elements a set has, if the table knows it. Writes all of it if equal
-     * keys may have different bytes, or its order is not that of the keys' nature.
+     * Writes what a map has for some keys, or which of some elements a set has, if the table knows it. Falls back
+     * to {@link #changed(Object)} if equal keys may have different bytes,
+     * or its order is not that of the keys' nature.
      *
      * @param keys may be there or not
      * @throws StateCaptureException as {@link #root}
@@ -86,11 +120,13 @@ public final class GraphEncoding {
         if (known == 0) {
             return;
         }
-        WrittenKeys written = goesByKey(collection) ? WrittenKeys.of(collection, keys) : null;
+        boolean byKey = goesByKey(collection) && (edits == null || !edits.hasWritten(known));
+        WrittenKeys written = byKey ? WrittenKeys.of(collection, keys) : null;
         if (written == null) {
             changed(collection);
             return;
         }
+        table.histories().forget(known);
         output.begin(known, ClassTable.CHANGES);
         try {
             this.keys.add(written);
@@ -99,11 +135,11 @@ public final class GraphEncoding {
             throw refused(collection, e);
         }
         output.end();
-        drain(collection);
+        drain(collection, false);
     }
 
     /** Whether it says by {@code equals} or the keys' own order what one key is, and the order of the contents does not depend on their history. */
-    private static boolean goesByKey(Object collection) {
+    static boolean goesByKey(Object collection) {
         if (collection instanceof SortedMap<?, ?> sorted) {
             return sorted.comparator() == null;
         }
@@ -130,24 +166,30 @@ public final class GraphEncoding {
      * @param objects the records of type {@link RecordSink#OBJECTS}, in their order
      */
     public SecondLook look(List<byte[]> objects) {
-        return new SecondLook(table, written(), objects, keys);
+        return new SecondLook(table, written(), objects, keys, edits == null ? Map.of() : edits.edited());
     }
 
-    /** The objects of which all was written, in the order of their records; after a failure also those that were to come. */
+    /** The objects that were written whole or by edits, in order; after a failure also those that were to come. */
     public List<Object> written() {
         return to.queue().all();
     }
 
-    private void drain(Object from) {
+    private void drain(Object from, boolean isSaved) {
         ObjectQueue queue = to.queue();
         try {
             while (!queue.isEmpty()) {
                 long number = queue.number();
                 Object object = queue.take();
                 Serializer serializer = to.formOf(object.getClass()).of(object);
-                output.begin(number, to.classOf(serializer));
-                serializer.write(object, to);
-                output.end();
+                if (edits == null || !EditWriter.supports(serializer)) {
+                    output.begin(number, to.classOf(serializer));
+                    serializer.write(object, to);
+                    output.end();
+                } else if (isSaved && object == from) {
+                    edits.writeChanged(object, number, serializer);
+                } else {
+                    edits.writeNew(object, number, serializer);
+                }
             }
         } catch (Refusal e) {
             throw refused(from, e);

@@ -50,6 +50,11 @@ public final class GraphMerge {
         }
     }
 
+    /** Returns whether any record had edits or revisions, which readers of format 3 reject. */
+    public boolean hasEdits() {
+        return stored.hasEdits();
+    }
+
     /** Whether there is an object with a number, kept or not. */
     public boolean has(long number) {
         return stored.slots().find(number) >= 0;
@@ -69,18 +74,35 @@ public final class GraphMerge {
      * @throws StateReadException if something is missing or damaged
      */
     public void write(RecordSink sink) {
+        write(sink, true);
+    }
+
+    /**
+     * Writes what is kept in a form that readers of format 3 accept. No later edit can build on it.
+     *
+     * @throws StateReadException if something is missing or damaged
+     */
+    public void writeWithoutRevisions(RecordSink sink) {
+        write(sink, false);
+    }
+
+    private void write(RecordSink sink, boolean withRevisions) {
         ClassTable table = new ClassTable();
         stored.classes().forEach(each -> table.add(each.descriptor));
         RecordOutput output = new RecordOutput(table, new CallNumbers(), sink);
         for (int slot = kept.nextSetBit(0); slot >= 0; slot = kept.nextSetBit(slot + 1)) {
             write(slot, output);
+            Integer revision = withRevisions ? stored.revision(slot) : null;
+            if (revision != null && !hasChangesByKey(slot)) {
+                EditEntries.writeRevision(stored.slots().number(slot), revision, output);
+            }
         }
         output.flush();
     }
 
     private void write(int slot, RecordOutput output) {
         List<Piece> pieces = stored.pieces(slot);
-        boolean changes = !pieces.isEmpty() && pieces.stream().anyMatch(each -> each.kind() == ClassTable.CHANGES);
+        boolean changes = hasChangesByKey(slot);
         output.begin(stored.slots().number(slot), stored.slots().classes[slot]);
         ByteInput in = stored.input(slot);
         if (changes) {
@@ -97,6 +119,11 @@ public final class GraphMerge {
                 output.end();
             }
         }
+    }
+
+    private boolean hasChangesByKey(int slot) {
+        List<Piece> pieces = stored.pieces(slot);
+        return !pieces.isEmpty() && pieces.stream().anyMatch(each -> each.kind() == ClassTable.CHANGES);
     }
 
     /** Works changes into contents: what has not changed is copied, then comes what was added. */

@@ -29,6 +29,7 @@ public final class ObjectTable extends Numbers {
     private final IdentityTable others = new IdentityTable();
     private final ClassTable classes = new ClassTable();
     private final TrialEncoding trial = new TrialEncoding(this);
+    private final EditHistories histories = new EditHistories(classes);
 
     /** The numbers of what is saved, or about to be. */
     private NumberSet saved = new NumberSet();
@@ -305,14 +306,39 @@ public final class ObjectTable extends Numbers {
 
     /** Nothing counts as saved; all keep their numbers. */
     public void beginAnew() {
+        forgetEdits();
         saved = new NumberSet();
         prints = new Prints();
     }
 
     /** What a merger of checkpoints left out is not saved any more; it is written anew should it come back. */
     public void forget(long number) {
+        histories.forget(number);
         saved.remove(number);
         prints.remove(number);
+    }
+
+    EditHistories histories() {
+        return histories;
+    }
+
+    /** Has each collection written whole when it changes next, because a checkpoint that was committed is void. */
+    public void forgetEdits() {
+        histories.byNumber.clear();
+    }
+
+    /** The same for the objects of an encoding that was not committed, so that no later one repeats its edits. */
+    public void forgetEdits(List<Object> written) {
+        written.forEach(each -> histories.forget(number(each)));
+    }
+
+    /**
+     * Notes that the last encoding {@linkplain GraphEncoding#forFile for a file} is durable.
+     *
+     * @param logBuildsOnIt whether no reader applies a later checkpoint of the log without that file
+     */
+    public void fileWritten(boolean logBuildsOnIt) {
+        histories.fileWritten(logBuildsOnIt);
     }
 
     /** Whether to gather the numbers of what was saved before and is referred to by what is written from now on. */

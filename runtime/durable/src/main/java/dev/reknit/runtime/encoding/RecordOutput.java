@@ -1,11 +1,15 @@
 package dev.reknit.runtime.encoding;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Puts objects into records, which it gives to a sink, each after the descriptions of its classes. For one thread. */
 final class RecordOutput {
     /** A record that has become so long is ended at the next opportunity. */
-    private static final int LONG = 1 << 18;
+    static final int LONG = 1 << 18;
 
     /** What cannot be ended, such as a long text, goes over several records of this length. */
     private static final int LONGEST = 1 << 20;
@@ -23,6 +27,12 @@ final class RecordOutput {
     private int rest;
 
     private int lengthAt;
+
+    /** The parts of the current object's body that earlier records have, if it is being copied. */
+    private final List<byte[]> copied = new ArrayList<>();
+
+    /** How many more bytes may be copied; negative if there is no copy. */
+    private long copyLimit = -1;
 
     RecordOutput(ClassTable table, Numbers numbers, RecordSink sink) {
         this.table = table;
@@ -56,7 +66,51 @@ final class RecordOutput {
         }
     }
 
+    /** Keeps a copy of the body of the object that was just begun, unless it gets longer than so many bytes. */
+    void copyUpTo(long maxBytes) {
+        copyLimit = maxBytes;
+    }
+
+    /** Returns that copy, before {@link #end}; null if there is none, or it is shorter than so many bytes. */
+    byte @Nullable [] takeCopy(int minBytes) {
+        if (!copied.isEmpty() || to.length() - lengthAt > minBytes) {
+            copyPart();
+        }
+        copyLimit = -1;
+        if (copied.size() <= 1) {
+            return copied.isEmpty() ? null : copied.remove(0);
+        }
+        ByteBuffer body = ByteBuffer.allocate(
+                copied.stream().mapToInt(each -> each.length).sum());
+        copied.forEach(body::put);
+        copied.clear();
+        return body.capacity() < minBytes ? null : body.array();
+    }
+
+    private void copyPart() {
+        copyLimit -= to.length() - lengthAt - 1;
+        if (copyLimit < 0) {
+            copied.clear();
+        } else {
+            copied.add(Arrays.copyOfRange(to.bytes(), lengthAt + 1, to.length()));
+        }
+    }
+
+    /** Returns the bytes that an action writes between two objects, and leaves them out of the records. */
+    byte[] aside(Runnable action) {
+        int from = to.length();
+        to.cutAt(Integer.MAX_VALUE, this::cut);
+        try {
+            action.run();
+            return Arrays.copyOfRange(to.bytes(), from, to.length());
+        } finally {
+            to.cutTo(from);
+            to.cutAt(LONG, this::cut);
+        }
+    }
+
     private void cut() {
+        copyPart();
         int references = to.references();
         to.putLengthAt(lengthAt);
         flush();

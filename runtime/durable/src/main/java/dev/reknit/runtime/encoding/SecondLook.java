@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -16,6 +17,7 @@ public final class SecondLook {
     private final List<Object> objects;
     private final List<byte[]> records;
     private final List<WrittenKeys> keys;
+    private final Map<Object, byte @Nullable []> edited;
     private int object;
     private int record;
     private ByteInput in = new ByteInput(new byte[0], 0, 0);
@@ -26,8 +28,15 @@ public final class SecondLook {
      * @param objects as {@link GraphEncoding#written} names them
      * @param records those of type {@link RecordSink#OBJECTS}, in their order
      * @param keys what was written of single keys
+     * @param edited as {@link EditWriter#edited} has them
      */
-    SecondLook(ObjectTable table, List<Object> objects, List<byte[]> records, List<WrittenKeys> keys) {
+    SecondLook(
+            ObjectTable table,
+            List<Object> objects,
+            List<byte[]> records,
+            List<WrittenKeys> keys,
+            Map<Object, byte @Nullable []> edited) {
+        this.edited = edited;
         this.keys = keys;
         this.table = table;
         this.objects = objects;
@@ -60,7 +69,8 @@ public final class SecondLook {
         for (long left = bytes; left > 0 && !isDone(); ) {
             Object next = objects.get(object++);
             boolean passed = known.test(next);
-            long length = compare(next, passed);
+            long length =
+                    !edited.isEmpty() && edited.containsKey(next) ? compareEdited(next, passed) : compare(next, passed);
             if (length < 0 && !passed) {
                 changed.accept(next);
             }
@@ -89,6 +99,18 @@ public final class SecondLook {
             table.looked(next);
         }
         return same ? compared : -1L - compared;
+    }
+
+    /** The same for an object of which edits were written. A recorder notices the writes of other threads by itself. */
+    private long compareEdited(Object next, boolean passed) {
+        byte[] body = edited.remove(next);
+        if (body == null || passed) {
+            return 0;
+        }
+        TrialEncoding trial = table.trial();
+        boolean same = trial.write(next) && trial.length() == body.length && trial.hasAt(0, body, 0, body.length);
+        table.looked(next);
+        return same ? body.length : -1L - body.length;
     }
 
     /** Turns to the next record about an object; the number of its class. */

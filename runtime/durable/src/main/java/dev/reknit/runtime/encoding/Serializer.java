@@ -68,6 +68,11 @@ abstract class Serializer {
     /** Writes the fields and the contents. */
     abstract void write(Object object, StateWriter to);
 
+    /** Writes the fields of a collection or map without its contents. */
+    void writeFields(Object object, StateWriter to) {
+        throw new AssertionError(descriptor.name() + " is no collection");
+    }
+
     /** Makes an object; takes the final fields, and for what cannot be changed, the contents. */
     abstract Object make(StateReader from);
 

@@ -3,8 +3,10 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.encoding.StoredGraph.Piece;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Reads the records of a graph without any of its classes, for tools that show or compare what is saved. Nothing of the application is loaded or run. For
@@ -69,17 +71,19 @@ public final class StateTree {
             }
             return new StateNode.Entries(number, type.name(), fields, entries);
         }
-        Map<StateNode, StateNode> changed = new LinkedHashMap<>();
+        Set<StateNode> changed = null;
         List<StateNode> elements = new ArrayList<>();
         elements(type, in, elements);
         for (Piece each : stored.pieces(slot)) {
             if (each.kind() == ClassTable.MORE) {
                 elements(type, stored.input(each), elements);
             } else {
-                change(stored.input(each), elements, changed);
+                changed = changed == null ? new LinkedHashSet<>(elements) : changed;
+                change(stored.input(each), changed);
             }
         }
-        return new StateNode.Elements(number, type.name(), fields, elements);
+        return new StateNode.Elements(
+                number, type.name(), fields, changed == null ? elements : new ArrayList<>(changed));
     }
 
     /**
@@ -152,16 +156,13 @@ public final class StateTree {
         };
     }
 
-    private void change(ByteInput in, List<StateNode> elements, Map<StateNode, StateNode> seen) {
-        if (seen.isEmpty()) {
-            elements.forEach(each -> seen.put(each, each));
-        }
+    private void change(ByteInput in, Set<StateNode> elements) {
         while (!in.atEnd()) {
             boolean there = in.bool();
             StateNode element = value('L', in);
-            if (there && seen.put(element, element) == null) {
+            if (there) {
                 elements.add(element);
-            } else if (!there && seen.remove(element) != null) {
+            } else {
                 elements.remove(element);
             }
         }

@@ -1,10 +1,14 @@
 package dev.reknit.runtime.encoding;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The records of a graph: where each object stands, and what classes there are. Nothing is made of them here. For one thread. */
 final class StoredGraph {
@@ -16,9 +20,15 @@ final class StoredGraph {
     private final List<byte[]> parts = new ArrayList<>();
     private final List<StoredClass> classes = new ArrayList<>();
     private final Map<Integer, List<Piece>> pieces = new HashMap<>();
+    private final Map<Integer, EditedCollection> edited = new HashMap<>();
+
+    /** The slots whose edits are not worked into their records yet. That is done when they are first read. */
+    private final BitSet unresolved = new BitSet();
+
     private final Slots slots = new Slots();
     private final Scan scan = new Scan(this::stored);
     private long size;
+    private boolean hasEdits;
 
     /** How many bytes the parts have, and how many of these are of records that newer ones have replaced. */
     private long held;
@@ -89,14 +99,78 @@ final class StoredGraph {
             int length = in.count();
             int from = in.skip(length);
             int part = parts.size() - 1;
-            if (type < ClassTable.FIRST) {
+            if (type == ClassTable.CHANGES
+                    && length > 0
+                    && (in.bytes[from] == EditEntries.EDITS || in.bytes[from] == EditEntries.REVISION)) {
+                edit(slot, new ByteInput(in.bytes, from, from + length));
+            } else if (type < ClassTable.FIRST) {
                 pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
             } else {
                 stored(type);
                 outdate(slot);
+                if (slots.classes[slot] != 0 || unresolved.get(slot)) {
+                    edited.remove(slot);
+                    unresolved.clear(slot);
+                }
                 slots.record(slot, type, part, from, from + length);
             }
         }
+    }
+
+    private void edit(int slot, ByteInput entry) {
+        hasEdits = true;
+        outdated += entry.left();
+        edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
+                .read(entry, () -> takeBody(slot, entry));
+        unresolved.set(slot);
+    }
+
+    /** Moves the record of a collection, with its further contents, into a piece table. */
+    private PieceTable takeBody(int slot, ByteInput entry) {
+        List<Piece> all = new ArrayList<>(pieces.getOrDefault(slot, List.of()));
+        if (slots.classes[slot] == 0
+                || stored(slots.classes[slot]).descriptor.contents() == Contents.NONE
+                || all.stream().anyMatch(each -> each.kind == ClassTable.CHANGES)) {
+            throw entry.damaged("edits of object " + slots.number(slot) + ", but not the collection that they change");
+        }
+        all.add(0, new Piece(ClassTable.MORE, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
+        ByteBuffer body = ByteBuffer.allocate(
+                all.stream().mapToInt(each -> each.to - each.from).sum());
+        all.forEach(each -> body.put(parts.get(each.part), each.from, each.to - each.from));
+        outdate(slot);
+        slots.ends[slot] = slots.starts[slot];
+        return new PieceTable(body.array(), stored(slots.classes[slot]).descriptor, scan);
+    }
+
+    /** Makes an edited collection look as if it had been written whole. Changes by key may follow its edits. */
+    private void resolve(int slot) {
+        if (!unresolved.get(slot)) {
+            return;
+        }
+        PieceTable contents = Objects.requireNonNull(edited.get(slot)).take();
+        unresolved.clear(slot);
+        if (contents != null) {
+            int part = parts.size();
+            parts.add(contents.flatten().bytes);
+            held += contents.length();
+            List<Integer> ends = contents.cuts();
+            slots.record(slot, slots.classes[slot], part, 0, ends.get(0));
+            for (int i = 1; i < ends.size(); i++) {
+                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                        .add(i - 1, new Piece(ClassTable.MORE, part, ends.get(i - 1), ends.get(i)));
+            }
+        }
+    }
+
+    boolean hasEdits() {
+        return hasEdits;
+    }
+
+    /** Returns the revision that entries have given a collection; null if there are none. */
+    @Nullable
+    Integer revision(int slot) {
+        EditedCollection collection = edited.isEmpty() ? null : edited.get(slot);
+        return collection == null ? null : collection.revision();
     }
 
     private void outdate(int slot) {
@@ -158,6 +232,8 @@ final class StoredGraph {
         if (slots.count() > 0) {
             slots.clear();
             pieces.clear();
+            edited.clear();
+            unresolved.clear();
         }
         size = bytes.length;
         objects(objects);
@@ -185,10 +261,12 @@ final class StoredGraph {
         if (slot < 0) {
             throw damaged("a reference to object " + number + ", which is not there");
         }
+        resolve(slot);
         return slot;
     }
 
     StoredClass typeOf(int slot) {
+        resolve(slot);
         if (slots.classes[slot] == 0) {
             throw damaged("changes of object " + slots.number(slot) + ", but not the object");
         }
@@ -205,6 +283,7 @@ final class StoredGraph {
 
     /** What an object's newest record has; begins with its fields. */
     ByteInput input(int slot) {
+        resolve(slot);
         return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
     }
 
@@ -214,6 +293,7 @@ final class StoredGraph {
 
     /** What was written about an object after its newest record, in order. */
     List<Piece> pieces(int slot) {
+        resolve(slot);
         return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
     }
 

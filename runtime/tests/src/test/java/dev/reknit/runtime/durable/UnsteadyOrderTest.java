@@ -8,7 +8,6 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.runtime.event.RecoveryEvent;
-import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
@@ -295,21 +294,6 @@ class UnsteadyOrderTest {
         assertThat(afterCrash().plan()).isEqualTo(hall.plan());
         assertThat(RUNS.get()).isZero();
         assertThat(world.events(RecoveryEvent.Done.class)).hasSize(1);
-    }
-
-    @Test
-    void longListThatIsWrittenAgainAndAgain_isWarnedOfOnce() {
-        Hall hall = new Hall();
-        IntStream.range(0, 20_000).mapToObj(Integer::toHexString).forEach(hall.called::add);
-        for (int i = 0; i < 50; i++) {
-            hall.call(Set.of("ann", "bob"));
-        }
-
-        assertThat(world.events(StoreEvent.Noticed.class))
-                .singleElement()
-                .extracting(StoreEvent.Noticed::what)
-                .asString()
-                .contains("written much to the journal", "LinkedHashMap");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state.collections;
 
 import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
 import java.util.Objects;
@@ -18,9 +19,10 @@ abstract class Change {
     /** Takes back what was done, as far as others have not changed it since. */
     abstract void takeBack();
 
-    /** Logs a change that is about to be made. */
-    static <C extends Change> C logged(C change, UndoLog log) {
-        log.begin(1, 0);
+    /** Logs a change that is about to be made to a collection. */
+    static <C extends Change> C logged(TrackedCollection collection, C change, UndoLog log) {
+        log.begin(2, 0);
+        log.put(collection);
         log.put(change);
         log.end(UNDO);
         return change;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Only then has anything to be done before elements are handed out: in a scope they are copied, else the
  * collection's keeper is told.
  */
-final class Elements {
+final class Elements extends SpliceSource {
     static final @Nullable Object[] NONE = {};
 
     private final Marked owner;

@@ -117,7 +117,13 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         value(link.key, value);
         UndoLog log = log(link);
         link.value = value;
+        valueChanged(link);
         told(link.key, log);
+    }
+
+    /** Reports the new value of an entry, which may have been removed. */
+    void valueChanged(Link<K, V> link) {
+        splicedAtEnd(link == head, link == tail, 1, 1);
     }
 
     /** Moves an entry before another one, or to the end if that is null. */
@@ -158,6 +164,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         head = null;
         tail = null;
+        changedAnywhere();
         allTold(log);
     }
 
@@ -213,6 +220,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
             link(present, next);
             changes++;
         }
+        changedAnywhere();
     }
 
     /** Takes out a key, if it is there. */
@@ -228,6 +236,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         this.table = table;
         this.head = head;
         this.tail = tail;
+        changedAnywhere();
         changes++;
     }
 
@@ -253,6 +262,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         } else {
             successor.before = link;
         }
+        splicedAtEnd(before == null, successor == null, 0, 1);
     }
 
     private void unlink(Link<K, V> link) {
@@ -274,6 +284,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         link.before = null;
         link.after = null;
+        splicedAtEnd(before == null, after == null, 1, 0);
     }
 
     private final class Links<T extends @Nullable Object> implements Iterator<T> {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The nodes of a list, in a ring closed by one that holds nothing. Whatever changes, it is what there is
  * between two nodes: so that is what is logged, and taking it back is four references.
  */
-final class LinkedNodes<E extends @Nullable Object> {
+final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     private static final Undo LINKS = new LinksUndo();
     private static final Undo ITEM = new ItemUndo();
 
@@ -96,6 +96,7 @@ final class LinkedNodes<E extends @Nullable Object> {
             log.end(ITEM);
         }
         node.item = item;
+        splicedAtEnd(node.previous == end, node.next == end, 1, 1);
         list.told(log);
     }
 
@@ -114,6 +115,7 @@ final class LinkedNodes<E extends @Nullable Object> {
         Node<E> left = before.previous();
         UndoLog log = save(left, null, null, before);
         put(left, first, last, before, size + items.length);
+        splicedAtEnd(left == end, before == end, 0, items.length);
         list.told(log);
         return true;
     }
@@ -125,12 +127,14 @@ final class LinkedNodes<E extends @Nullable Object> {
         put(left, null, null, right, size - 1);
         node.previous = null;
         node.next = null;
+        splicedAtEnd(left == end, right == end, 1, 0);
         list.told(log);
     }
 
     void clear() {
         UndoLog log = size > 0 ? save(end, first(), last(), end) : UndoLog.current();
         put(end, null, null, end, 0);
+        changedAnywhere();
         list.told(log);
     }
 
@@ -171,6 +175,7 @@ final class LinkedNodes<E extends @Nullable Object> {
         protected void undo(UndoLog log) {
             Object item = log.takeReference();
             ((Node<@Nullable Object>) Objects.requireNonNull(log.takeReference())).item = item;
+            ((LinkedNodes<?>) Objects.requireNonNull(log.takeReference())).changedAnywhere();
         }
 
         @Override
@@ -193,7 +198,9 @@ final class LinkedNodes<E extends @Nullable Object> {
             Node<Object> last = (Node<Object>) log.takeReference();
             Node<Object> first = (Node<Object>) log.takeReference();
             Node<Object> left = (Node<Object>) Objects.requireNonNull(log.takeReference());
-            ((LinkedNodes<Object>) Objects.requireNonNull(log.takeReference())).put(left, first, last, right, size);
+            LinkedNodes<Object> nodes = (LinkedNodes<Object>) Objects.requireNonNull(log.takeReference());
+            nodes.put(left, first, last, right, size);
+            nodes.changedAnywhere();
         }
 
         @Override

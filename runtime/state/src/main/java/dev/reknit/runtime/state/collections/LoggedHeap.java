@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * steps are those of {@code java.util.PriorityQueue}, so that the same calls lead to the same array, also where a
  * comparison throws. What a place held, and the size, is logged before it is written.
  */
-final class LoggedHeap<E> {
+final class LoggedHeap<E> extends SpliceSource {
     private static final Undo PLACE = new PlaceUndo();
     private static final Undo ALL = new AllUndo();
 
@@ -82,6 +82,7 @@ final class LoggedHeap<E> {
         try {
             up(index, element);
             size = index + 1;
+            spliced(index, 0, 1);
         } finally {
             told(); // A comparison may have thrown half-way.
         }
@@ -93,6 +94,7 @@ final class LoggedHeap<E> {
         E moved = get(last);
         put(last, null);
         size = last;
+        spliced(last, 1, 0);
         try {
             if (last > 0) {
                 down(0, moved);
@@ -118,6 +120,7 @@ final class LoggedHeap<E> {
         E moved = get(last);
         put(last, null);
         size = last;
+        spliced(last, 1, 0);
         if (last != index) {
             down(index, moved);
             if (array[index] == moved) {
@@ -142,6 +145,7 @@ final class LoggedHeap<E> {
         saveAll();
         Arrays.fill(array, 0, size, null);
         size = 0;
+        changedAnywhere();
         told();
     }
 
@@ -169,6 +173,7 @@ final class LoggedHeap<E> {
         }
         Arrays.fill(array, to, end, null);
         size = to;
+        changedAnywhere();
         try {
             for (int i = (to >> 1) - 1; i >= 0; i--) {
                 down(i, get(i));
@@ -229,6 +234,9 @@ final class LoggedHeap<E> {
             log.end(PLACE);
         }
         array[index] = element;
+        if (index < size) {
+            spliced(index, 1, 1);
+        }
     }
 
     private void saveAll() {
@@ -252,12 +260,14 @@ final class LoggedHeap<E> {
         changes++;
         array[index] = element;
         size = oldSize;
+        changedAnywhere();
     }
 
     private void undoAll(@Nullable Object[] all) {
         changes++;
         System.arraycopy(all, 0, array, 0, all.length);
         size = all.length;
+        changedAnywhere();
     }
 
     private static final class PlaceUndo extends CollectionUndo {

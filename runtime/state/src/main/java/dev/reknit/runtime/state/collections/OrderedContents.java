@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> keys, or elements of a set
  */
-abstract class OrderedContents<K> {
+abstract class OrderedContents<K> extends SpliceSource {
     private Marked owner;
 
     /** Whether there may be keys whose hash or order can change: everything is copied then. */

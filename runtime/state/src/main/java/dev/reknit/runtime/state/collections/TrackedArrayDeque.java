@@ -109,6 +109,10 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         return new ElementSpliterator<>(super.spliterator(), elements, this);
     }
 
+    Elements elements() {
+        return elements;
+    }
+
     // ---- changes at the ends
 
     @Override
@@ -116,7 +120,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         UndoLog log = saveAddition(true);
         elements.given(element);
         super.addFirst(element);
-        told(log);
+        told(log, 0, 0, 1);
     }
 
     @Override
@@ -124,7 +128,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         UndoLog log = saveAddition(false);
         elements.given(element);
         super.addLast(element);
-        told(log);
+        told(log, size() - 1, 0, 1);
     }
 
     private @Nullable UndoLog saveAddition(boolean first) {
@@ -148,7 +152,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         }
         UndoLog log = saveRemoval(0, first);
         super.pollFirst();
-        told(log);
+        told(log, 0, 1, 0);
         return first;
     }
 
@@ -160,7 +164,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         }
         UndoLog log = saveRemoval(size() - 1, last);
         super.pollLast();
-        told(log);
+        told(log, size(), 1, 0);
         return last;
     }
 
@@ -196,7 +200,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
             if (o.equals(element)) {
                 UndoLog log = saveRemoval(index, element);
                 each.remove();
-                told(log);
+                told(log, index, 1, 0);
                 return true;
             }
         }
@@ -258,6 +262,17 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     /** Tells the keeper of a change that was made, unless a log has it. */
     private void told(@Nullable UndoLog log) {
+        elements.changedAnywhere();
+        notifyKeeper(log);
+    }
+
+    /** The same for a change at a known index. */
+    private void told(@Nullable UndoLog log, int index, int removed, int added) {
+        elements.spliced(index, removed, added);
+        notifyKeeper(log);
+    }
+
+    private void notifyKeeper(@Nullable UndoLog log) {
         if (log == null && mark < 0) {
             Keeper.written(this);
         }

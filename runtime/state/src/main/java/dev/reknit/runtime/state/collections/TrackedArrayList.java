@@ -139,7 +139,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveElement(index);
         elements.given(element);
         E old = super.set(index, element);
-        told(log);
+        told(log, index, 1, 1);
         return old;
     }
 
@@ -162,7 +162,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(size());
         elements.given(element);
         super.add(element);
-        told(log);
+        told(log, size() - 1, 0, 1);
         return true;
     }
 
@@ -171,7 +171,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(index);
         elements.given(element);
         super.add(index, element);
-        told(log);
+        told(log, index, 0, 1);
     }
 
     /** Since Java 21 a method of the superclass. */
@@ -197,7 +197,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
             log.end(ArrayListUndo.REMOVED);
         }
         super.remove(index);
-        told(log);
+        told(log, index, 1, 0);
         return old;
     }
 
@@ -228,7 +228,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(size());
         elements.given(added);
         super.addAll(new HandedArray<E>(added));
-        told(log);
+        told(log, size() - added.length, 0, added.length);
         return added.length > 0;
     }
 
@@ -241,7 +241,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         UndoLog log = saveInsertion(index);
         elements.given(added);
         super.addAll(index, new HandedArray<E>(added));
-        told(log);
+        told(log, index, 0, added.length);
         return added.length > 0;
     }
 
@@ -249,7 +249,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     protected void removeRange(int fromIndex, int toIndex) {
         UndoLog log = saveRange(fromIndex, toIndex);
         super.removeRange(fromIndex, toIndex);
-        told(log);
+        told(log, fromIndex, toIndex - fromIndex, 0);
     }
 
     @Override
@@ -350,6 +350,17 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     /** Tells the keeper of a change that was made, unless a log has it. */
     void told(@Nullable UndoLog log) {
+        elements.changedAnywhere();
+        notifyKeeper(log);
+    }
+
+    /** The same for a change at a known index. */
+    void told(@Nullable UndoLog log, int index, int removed, int added) {
+        elements.spliced(index, removed, added);
+        notifyKeeper(log);
+    }
+
+    private void notifyKeeper(@Nullable UndoLog log) {
         if (log == null && mark < 0) {
             Keeper.written(this);
         }
@@ -390,6 +401,11 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         if (now != before.length) {
             super.removeRange(from, from + now);
             super.addAll(from, new HandedArray<E>(before));
+            if (before.length == 0 && now > 0) {
+                elements.spliced(from, now, 0);
+            } else {
+                elements.changedAnywhere(); // A comparison finds that the restored elements need not be written.
+            }
             return;
         }
         for (int i = 0; i < now; i++) {
@@ -397,5 +413,6 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
             E old = (E) before[i];
             super.set(from + i, old);
         }
+        elements.changedAnywhere();
     }
 }

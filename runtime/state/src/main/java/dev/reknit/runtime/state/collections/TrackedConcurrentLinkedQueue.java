@@ -127,7 +127,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                     under.remove();
                     told();
                 } else {
-                    Change.logged(new Taken(deque), log).take(removed, index);
+                    Change.logged(TrackedConcurrentLinkedQueue.this, new Taken(deque), log)
+                            .take(removed, index);
                 }
                 index--;
             }
@@ -151,7 +152,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             told();
             return true;
         }
-        Offered change = Change.logged(new Offered(deque, new Object[] {e}), log);
+        Offered change = Change.logged(this, new Offered(deque, new Object[] {e}), log);
         deque.offerLast(e);
         change.done = true;
         return true;
@@ -170,7 +171,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             told();
             return any;
         }
-        Offered change = Change.logged(new Offered(deque, added), log);
+        Offered change = Change.logged(this, new Offered(deque, added), log);
         change.done = deque.addAll(new HandedArray<E>(added));
         return change.done;
     }
@@ -188,7 +189,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             }
             return polled;
         }
-        Taken change = Change.logged(new Taken(deque), log);
+        Taken change = Change.logged(this, new Taken(deque), log);
         E polled = deque.pollFirst();
         if (polled != null) {
             change.first(polled);

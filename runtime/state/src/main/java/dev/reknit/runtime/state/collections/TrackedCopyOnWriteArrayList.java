@@ -32,6 +32,9 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     private transient volatile long mark;
 
+    /** The set whose elements it holds; null for a list in its own right. */
+    transient @Nullable TrackedCopyOnWriteArraySet<E> set;
+
     {
         long newborn = UndoLog.newborn();
         if (newborn != 0) {
@@ -148,8 +151,8 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             return old;
         }
         @Nullable Object[] before = new @Nullable Object[1];
-        Splice change =
-                Change.logged(new Splice(this, index, Arrays.asList(before), Collections.singletonList(element)), log);
+        Splice change = Change.logged(
+                owner(), new Splice(this, index, Arrays.asList(before), Collections.singletonList(element)), log);
         E old = super.set(index, element);
         before[0] = old;
         change.done = true;
@@ -181,7 +184,9 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     private @Nullable Splice insertion(int index, @Nullable Object... added) {
         UndoLog log = UndoLog.current();
-        return log == null ? null : Change.logged(new Splice(this, index, List.of(), Arrays.asList(added)), log);
+        return log == null
+                ? null
+                : Change.logged(owner(), new Splice(this, index, List.of(), Arrays.asList(added)), log);
     }
 
     private boolean done(@Nullable Change change) {
@@ -203,7 +208,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             return old;
         }
         @Nullable Object[] before = new @Nullable Object[1];
-        Splice change = Change.logged(new Splice(this, index, Arrays.asList(before), List.of()), log);
+        Splice change = Change.logged(owner(), new Splice(this, index, Arrays.asList(before), List.of()), log);
         E old = super.remove(index);
         before[0] = old;
         change.done = true;
@@ -289,7 +294,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             }
             return removed;
         }
-        Removal change = Change.logged(new Removal(this), log);
+        Removal change = Change.logged(owner(), new Removal(this), log);
         change.done = super.removeIf(each -> {
             boolean remove = filter.test(each);
             change.next(each, remove);
@@ -308,7 +313,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
             told();
             return;
         }
-        Splice change = Change.logged(new Splice(this, 0, new ArrayList<>(), new ArrayList<>()), log);
+        Splice change = Change.logged(owner(), new Splice(this, 0, new ArrayList<>(), new ArrayList<>()), log);
         super.replaceAll(each -> {
             E replacement = given(operator.apply(each));
             change.before.add(each);
@@ -334,7 +339,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         }
         @SuppressWarnings("unchecked")
         Comparator<? super E> order = c != null ? c : (Comparator<? super E>) Comparator.naturalOrder();
-        Sorting change = Change.logged(new Sorting(this), log);
+        Sorting change = Change.logged(owner(), new Sorting(this), log);
         super.sort((one, other) -> {
             if (change.before == null) {
                 // The superclass compares under its lock.
@@ -350,6 +355,11 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         if (mark < 0) {
             Keeper.written(this);
         }
+    }
+
+    /** Returns the collection that the application sees, and a store saves. */
+    private TrackedCollection owner() {
+        return set == null ? this : set;
     }
 
     // ---- the mark

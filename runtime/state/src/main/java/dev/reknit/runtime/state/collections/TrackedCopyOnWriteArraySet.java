@@ -33,6 +33,10 @@ public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extend
 
     private final transient TrackedCopyOnWriteArrayList<E> list = new TrackedCopyOnWriteArrayList<>();
 
+    {
+        list.set = this;
+    }
+
     /** Creates an empty set. */
     public TrackedCopyOnWriteArraySet() {}
 

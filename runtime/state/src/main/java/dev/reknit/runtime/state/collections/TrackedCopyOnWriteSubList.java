@@ -214,7 +214,7 @@ final class TrackedCopyOnWriteSubList<E extends @Nullable Object> extends Abstra
             return changed;
         }
         List<@Nullable Object> before = Arrays.asList(under.toArray());
-        Splice splice = Change.logged(new Splice(list, offset, before, new ArrayList<>()), log);
+        Splice splice = Change.logged(list, new Splice(list, offset, before, new ArrayList<>()), log);
         boolean result = change.getAsBoolean();
         splice.after.addAll(Arrays.asList(under.toArray()));
         splice.done = true;

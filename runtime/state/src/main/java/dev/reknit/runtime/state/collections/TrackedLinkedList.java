@@ -288,6 +288,10 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
         return taken;
     }
 
+    LinkedNodes<E> nodes() {
+        return nodes;
+    }
+
     int changes() {
         return modCount;
     }

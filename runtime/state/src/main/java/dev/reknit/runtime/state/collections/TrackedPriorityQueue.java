@@ -247,6 +247,10 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         }
     }
 
+    LoggedHeap<E> heap() {
+        return heap;
+    }
+
     // ---- the mark
 
     @Override

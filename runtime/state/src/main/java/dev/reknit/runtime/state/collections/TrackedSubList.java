@@ -151,7 +151,7 @@ final class TrackedSubList<E extends @Nullable Object> extends AbstractList<E> i
         list.elements().out(under.get(index));
         UndoLog log = list.saveElement(offset + index);
         E old = under.set(index, list.given(element));
-        list.told(log);
+        list.told(log, offset + index, 1, 1);
         return old;
     }
 

@@ -1,0 +1,77 @@
+package dev.reknit.runtime.encoding;
+
+import java.util.Arrays;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A collection or array of a {@link StoredGraph} that has {@link EditEntries}. Applies each edit once, in order. */
+final class EditedCollection {
+    private final long number;
+    private @Nullable Integer revision;
+
+    /** Null while the graph has the current body. */
+    private @Nullable PieceTable contents;
+
+    /** Thrown only when the collection is read: it may be unreachable, or be written whole later. */
+    private @Nullable StateReadException damage;
+
+    EditedCollection(long number) {
+        this.number = number;
+    }
+
+    /** Reads an entry; {@code stored} provides the body that the graph has. */
+    void read(ByteInput in, Supplier<PieceTable> stored) {
+        if (damage != null) {
+            return;
+        }
+        try {
+            if (in.one() == EditEntries.REVISION) {
+                revision = in.four();
+            } else {
+                contents = contents == null ? stored.get() : contents;
+                apply(in, contents);
+            }
+        } catch (StateReadException e) {
+            damage = e;
+            contents = null;
+        }
+    }
+
+    private void apply(ByteInput in, PieceTable to) {
+        int current = revision != null ? revision : PieceTable.firstRevision(to.flatten().bytes);
+        int first = in.four();
+        int next = first;
+        for (; !in.atEnd(); next++) {
+            int from = in.skip(in.count());
+            if (next == current) {
+                to.apply(Arrays.copyOfRange(in.bytes, from, in.at));
+                current++;
+            }
+        }
+        if (next != current) {
+            throw in.damaged("edits of object " + number + " from revision " + Integer.toUnsignedString(first)
+                    + " on, but the checkpoints before them lead to revision " + Integer.toUnsignedString(current));
+        }
+        revision = current;
+    }
+
+    /**
+     * Returns the edited body, which the graph holds from now on; null if it does already.
+     *
+     * @throws StateReadException if an edit is missing or does not fit
+     */
+    @Nullable
+    PieceTable take() {
+        if (damage != null) {
+            throw damage;
+        }
+        PieceTable taken = contents;
+        contents = null;
+        return taken;
+    }
+
+    @Nullable
+    Integer revision() {
+        return revision;
+    }
+}

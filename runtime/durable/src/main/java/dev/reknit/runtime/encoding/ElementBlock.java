@@ -1,0 +1,71 @@
+package dev.reknit.runtime.encoding;
+
+import java.util.Arrays;
+
+/** Consecutive encoded elements, addressable by index. An entry of a map counts as one element. Immutable. */
+final class ElementBlock {
+    final byte[] bytes;
+    final int count;
+
+    /** The bytes of a primitive element; 0 for references. */
+    final int width;
+
+    /** Where each element begins, and the last one ends; for primitives only where the first begins. */
+    private final int[] offsets;
+
+    /**
+     * Indexes the rest of an input, and keeps its bytes.
+     *
+     * @throws StateReadException if it ends within an element
+     */
+    ElementBlock(ByteInput in, Contents contents, Scan scan) {
+        bytes = in.bytes;
+        width = contents.size;
+        if (width > 0) {
+            if (in.left() % width != 0) {
+                throw in.damaged(in.left() + " bytes for elements of " + width + " bytes");
+            }
+            count = in.left() / width;
+            offsets = new int[] {in.at};
+            return;
+        }
+        int[] found = {in.at, 0};
+        int last = 0;
+        while (!in.atEnd()) {
+            scan.skip('L', in, null);
+            if (contents == Contents.ENTRIES) {
+                scan.skip('L', in, null);
+            }
+            if (++last == found.length) {
+                found = Arrays.copyOf(found, 2 * last);
+            }
+            found[last] = in.at;
+        }
+        count = last;
+        offsets = found;
+    }
+
+    /** Returns where an element begins; for {@link #count}, where the last one ends. */
+    int offset(int index) {
+        return width > 0 ? offsets[0] + index * width : offsets[index];
+    }
+
+    /** Returns the index of the element that contains a byte; {@link #count} for the end. */
+    int indexAt(int offset) {
+        if (width > 0) {
+            return (offset - offsets[0]) / width;
+        }
+        int found = Arrays.binarySearch(offsets, 0, count + 1, offset);
+        return found >= 0 ? found : -found - 2;
+    }
+
+    /** Returns the first index whose element begins at least so many bytes after another; at most {@link #count}. */
+    int indexAfter(int index, int distance) {
+        return distance >= offset(count) - offset(index) ? count : indexAt(offset(index) + distance - 1) + 1;
+    }
+
+    /** Writes a range of elements. */
+    void write(int from, int end, StateWriter to) {
+        to.putBytes(bytes, offset(from), offset(end) - offset(from));
+    }
+}

@@ -1,0 +1,213 @@
+package dev.reknit.runtime.encoding;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encoded body of a collection or array, its fields and then its elements, to which edits are applied. Needs no
+ * application class. For one thread.
+ *
+ * <p>The elements are ranges of immutable blocks in a randomized search tree, so a splice takes expected logarithmic
+ * time wherever it is. When the pieces take more memory than the body, they are copied into one block again, which is
+ * amortized constant time for each byte of an edit.
+ */
+final class PieceTable {
+    /** The approximate heap that one splice takes, in bytes. */
+    private static final int SPLICE_BYTES = 160;
+
+    private final Descriptor type;
+    private final Scan scan;
+
+    /** The body before the edits in the tree. */
+    private byte[] body;
+
+    /** The elements of that body; null until they are needed, since most collections are never edited. */
+    private @Nullable ElementBlock block;
+
+    private byte[] fields = {};
+    private @Nullable Piece root;
+    private long editBytes;
+
+    /** Keeps the bytes of the body. */
+    PieceTable(byte[] body, Descriptor type, Scan scan) {
+        this.body = body;
+        this.type = type;
+        this.scan = scan;
+    }
+
+    /** Returns the revision of a body that no entry gives another. */
+    static int firstRevision(byte[] body) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(body);
+        return (int) checksum.getValue();
+    }
+
+    /** Returns the length of the body in bytes. */
+    long length() {
+        return editBytes == 0 ? body.length : fields.length + length(root);
+    }
+
+    /**
+     * Applies an edit, and keeps its bytes.
+     *
+     * @throws StateReadException if it does not fit; the table is unusable then
+     */
+    void apply(byte[] edit) {
+        ElementBlock unused = index();
+        ByteInput in = new ByteInput(edit, 0, edit.length);
+        scan.fields(type, in, null);
+        fields = Arrays.copyOf(edit, in.at);
+        int size = in.count();
+        editBytes += edit.length;
+        while (!in.atEnd()) {
+            splice(in);
+            editBytes += SPLICE_BYTES;
+        }
+        if (size != size(root)) {
+            throw in.damaged("an edit of a " + type.name() + " leaves " + size(root) + " elements, not " + size);
+        }
+        if (editBytes > length()) {
+            compact();
+        }
+    }
+
+    private void splice(ByteInput in) {
+        int index = in.count();
+        int removed = in.count();
+        if (removed > size(root) - index) {
+            throw in.damaged("a splice of " + removed + " elements at index " + index + " of " + size(root));
+        }
+        int from = in.skip(in.count());
+        ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), scan);
+        Halves halves = split(root, index);
+        root = join(join(halves.left, piece(added, 0, added.count)), split(halves.right, removed).right);
+    }
+
+    /** Returns all elements in one block, whose bytes are the whole body. */
+    ElementBlock flatten() {
+        if (editBytes > 0) {
+            compact();
+        }
+        return index();
+    }
+
+    /** Returns where the entries end into which the {@linkplain #flatten flat} body is cut; at least one. */
+    List<Integer> cuts() {
+        ElementBlock all = flatten();
+        if (type.equals(BitSetSerializer.ONLY.descriptor())) {
+            return List.of(all.bytes.length); // It is read in one piece.
+        }
+        List<Integer> ends = new ArrayList<>();
+        int index = 0;
+        do {
+            index = all.indexAfter(index, RecordOutput.LONG);
+            ends.add(all.offset(index));
+        } while (index < all.count);
+        return ends;
+    }
+
+    private ElementBlock index() {
+        ElementBlock all = block;
+        if (all == null) {
+            ByteInput in = new ByteInput(body, 0, body.length);
+            scan.fields(type, in, null);
+            all = new ElementBlock(in, type.contents(), scan);
+            root = piece(all, 0, all.count);
+            block = all;
+        }
+        return all;
+    }
+
+    private void compact() {
+        ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(length())).put(fields);
+        copy(root, to);
+        body = to.array();
+        block = null;
+        root = null;
+        editBytes = 0;
+    }
+
+    private static void copy(@Nullable Piece tree, ByteBuffer to) {
+        for (Piece each = tree; each != null; each = each.right) {
+            copy(each.left, to);
+            to.put(each.block.bytes, each.block.offset(each.from), each.ownLength());
+        }
+    }
+
+    /** A range of a block, and the root of a subtree with its totals. */
+    private static final class Piece {
+        final ElementBlock block;
+        final int from;
+        final int end;
+        private @Nullable Piece left;
+        private @Nullable Piece right;
+        int pieces;
+        int size;
+        long length;
+
+        Piece(ElementBlock block, int from, int end) {
+            this.block = block;
+            this.from = from;
+            this.end = end;
+        }
+
+        int ownLength() {
+            return block.offset(end) - block.offset(from);
+        }
+
+        Piece between(@Nullable Piece before, @Nullable Piece after) {
+            left = before;
+            right = after;
+            pieces = (before == null ? 0 : before.pieces) + 1 + (after == null ? 0 : after.pieces);
+            size = size(before) + end - from + size(after);
+            length = length(before) + ownLength() + length(after);
+            return this;
+        }
+    }
+
+    private record Halves(@Nullable Piece left, @Nullable Piece right) {}
+
+    private static @Nullable Piece piece(ElementBlock block, int from, int end) {
+        return from == end ? null : new Piece(block, from, end).between(null, null);
+    }
+
+    private static int size(@Nullable Piece tree) {
+        return tree == null ? 0 : tree.size;
+    }
+
+    private static long length(@Nullable Piece tree) {
+        return tree == null ? 0 : tree.length;
+    }
+
+    private static Halves split(@Nullable Piece tree, int index) {
+        if (tree == null || index == 0) {
+            return new Halves(null, tree);
+        }
+        int within = index - size(tree.left);
+        if (within <= 0) {
+            Halves halves = split(tree.left, index);
+            return new Halves(halves.left, tree.between(halves.right, tree.right));
+        }
+        if (within >= tree.end - tree.from) {
+            Halves halves = split(tree.right, within - (tree.end - tree.from));
+            return new Halves(tree.between(tree.left, halves.left), halves.right);
+        }
+        return new Halves(
+                join(tree.left, piece(tree.block, tree.from, tree.from + within)),
+                join(piece(tree.block, tree.from + within, tree.end), tree.right));
+    }
+
+    private static @Nullable Piece join(@Nullable Piece left, @Nullable Piece right) {
+        if (left == null || right == null) {
+            return left == null ? right : left;
+        }
+        return ThreadLocalRandom.current().nextInt(left.pieces + right.pieces) < left.pieces
+                ? left.between(left.left, join(left.right, right))
+                : right.between(join(left, right.left), right.right);
+    }
+}

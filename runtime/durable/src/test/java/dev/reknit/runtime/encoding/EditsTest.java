@@ -1,0 +1,189 @@
+package dev.reknit.runtime.encoding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.collections.TrackedArrayList;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Edits of collections, as the encoder writes them and each reader applies them. */
+class EditsTest {
+    private final ObjectTable table = new ObjectTable();
+    private final InstanceLock lock = InstanceLock.of(this);
+    private final List<Saved> chain = new ArrayList<>();
+    private final Random random = new Random(Long.getLong("reknit.seed", 1));
+
+    @BeforeEach
+    void takeLock() {
+        lock.lock();
+    }
+
+    @AfterEach
+    void releaseLock() {
+        lock.unlock();
+    }
+
+    private static List<Integer> numbers(int size) {
+        return new TrackedArrayList<>(IntStream.range(0, size).boxed().toList());
+    }
+
+    private GraphEncoding encode(Object root) {
+        Saved saved = new Saved();
+        GraphEncoding encoding = GraphEncoding.forLog(table, saved, false, lock);
+        encoding.changed(root);
+        encoding.root(root);
+        encoding.finish();
+        chain.add(saved);
+        return encoding;
+    }
+
+    /** Returns the entries that were written. */
+    private byte[] commit(Object root) {
+        encode(root).logged();
+        List<byte[]> records = chain.get(chain.size() - 1).records;
+        return records.get(records.size() - 1);
+    }
+
+    private Object read() {
+        return Saved.decoding(chain).read(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void randomSplices_giveTheSameListToEveryReader(boolean tracked) {
+        List<Integer> list = tracked ? numbers(500) : new ArrayList<>(numbers(500));
+        for (int round = 0; round < 500; round++) {
+            int values = 1 << random.nextInt(20);
+            for (int i = random.nextInt(1 << random.nextInt(9)); i >= 0; i--) {
+                int index = random.nextInt(list.size() + 1);
+                list.subList(index, Math.min(list.size(), index + random.nextInt(4)))
+                        .clear();
+                list.addAll(
+                        index, random.ints(random.nextInt(4), 0, values).boxed().toList());
+            }
+            commit(list);
+            assertThat(read()).isEqualTo(list);
+            if (random.nextInt(10) == 0) {
+                StateTree tree = new StateTree();
+                chain.forEach(each -> IntStream.range(0, each.types.size())
+                        .forEach(i -> tree.record(each.types.get(i), each.records.get(i))));
+                assertThat(tree.node(1))
+                        .isEqualTo(
+                                Saved.all(ObjectTable.lookingOn(), list).tree().node(1));
+                Saved merged = Saved.merged(chain);
+                chain.clear();
+                chain.add(merged);
+            }
+        }
+    }
+
+    @Test
+    void edit_hasTheDocumentedBytes() {
+        List<Integer> list = numbers(300);
+        byte[] whole = commit(list);
+        CRC32C revision = new CRC32C();
+        revision.update(whole, 4, whole.length - 4);
+        list.remove(0);
+        list.add(7);
+
+        assertThat(HexFormat.of().formatHex(commit(list)))
+                .isEqualTo("01 01 13 02 %08x 0d d804 ac02 000100 ab020002090e"
+                        .formatted(revision.getValue())
+                        .replace(" ", ""));
+    }
+
+    @Test
+    void checkpointOfUnknownOutcome_mayBeThereOrNot() {
+        List<Integer> list = numbers(300);
+        commit(list);
+        list.add(-1);
+        encode(list);
+        list.add(-2);
+
+        assertThat(commit(list)).hasSizeLessThan(64);
+        assertThat(read()).isEqualTo(list);
+        chain.remove(1);
+        assertThat(read()).isEqualTo(list);
+    }
+
+    @Test
+    void missingEdit_isDamageUntilTheListIsWrittenWhole() {
+        List<Integer> list = numbers(300);
+        for (int i = 0; i < 3; i++) {
+            list.set(i, -1);
+            commit(list);
+        }
+        chain.remove(1);
+        assertThatThrownBy(this::read)
+                .isInstanceOf(StateReadException.class)
+                .hasMessageContaining("edits of object 1 from revision");
+
+        Collections.shuffle(list, random);
+        commit(list);
+        assertThat(read()).isEqualTo(list);
+    }
+
+    @Test
+    void editWithAWrongSize_isDamage() {
+        List<Integer> list = numbers(300);
+        commit(list);
+        list.add(1);
+        commit(list)[11]++;
+
+        assertThatThrownBy(this::read)
+                .isInstanceOf(StateReadException.class)
+                .hasMessageContaining("301 elements, not 302");
+    }
+
+    @Test
+    void bothEndsOfAnUntrackedQueueOfFewValues_areWrittenApart() {
+        Deque<Integer> queue =
+                new ArrayDeque<>(random.ints(10_000, 0, 2).boxed().toList());
+        commit(queue);
+        for (int i = 0; i < 20; i++) {
+            queue.add(queue.remove());
+            assertThat(commit(queue)).hasSizeLessThan(128);
+        }
+        assertThat(read()).hasToString(queue.toString());
+    }
+
+    @Test
+    void bitSetThatIsLongerThanARecord_isReadAfterEditAndMerge() {
+        BitSet bits = new BitSet();
+        bits.set(10_000_000);
+        commit(bits);
+        bits.set(5_000_000);
+
+        assertThat(commit(bits)).hasSizeLessThan(64);
+        assertThat(Saved.decoding(List.of(Saved.merged(chain))).read(1)).isEqualTo(bits);
+    }
+
+    /** To encode or index the list for each edit would take many minutes. */
+    @Test
+    @Timeout(120)
+    void manyEditsOfALongList_areNeitherWrittenNorReadInQuadraticTime() {
+        List<Integer> list = numbers(1_000_000);
+        for (int i = 0; i < 50_000; i++) {
+            list.set(random.nextInt(list.size()), i);
+            list.add(i);
+            commit(list);
+        }
+        assertThat(list.equals(read())).isTrue();
+    }
+}

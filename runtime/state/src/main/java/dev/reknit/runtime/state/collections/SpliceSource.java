@@ -1,0 +1,41 @@
+package dev.reknit.runtime.state.collections;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a collection that reports to its {@link SpliceRecorder}. Every change is reported after it was made,
+ * in a scope or not, and so is its rollback.
+ */
+abstract class SpliceSource {
+    /** Null unless a store has saved the collection. */
+    volatile @Nullable SpliceRecorder recorder;
+
+    /** Reports that elements at an index were replaced. */
+    final void spliced(int index, int removed, int added) {
+        SpliceRecorder to = recorder;
+        if (to != null) {
+            to.record(index, removed, added);
+        }
+    }
+
+    /** Reports a change of a linked structure, which knows an index only at its ends. */
+    final void splicedAtEnd(boolean atHead, boolean atTail, int removed, int added) {
+        SpliceRecorder to = recorder;
+        if (to == null) {
+            return;
+        }
+        if (atHead || atTail) {
+            to.record(atHead ? 0 : to.size() - removed, removed, added);
+        } else {
+            to.invalidate();
+        }
+    }
+
+    /** Reports that any element may have changed. */
+    final void changedAnywhere() {
+        SpliceRecorder to = recorder;
+        if (to != null) {
+            to.invalidate();
+        }
+    }
+}
