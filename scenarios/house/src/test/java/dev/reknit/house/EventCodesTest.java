@@ -131,6 +131,7 @@ class EventCodesTest {
                         sourcesWith(
                                 "System\\.err\\s*\\.print\\w*\\((?![^;]* code=)|(LoggerFactory|LogFactory|System|Logger)\\.getLog"))
                 .containsOnly("ErrorStream.java", "Slf4jListener.java", "LogbackLayouts.java");
+        assertThat(sourcesWith("new (StoreEvent\\.)?Noticed\\(")).containsOnly("StoreCode.java");
     }
 
     private static URL classesOf(String extension) {

@@ -392,11 +392,6 @@ final class DurableStore implements Viewed {
         environment.publish(code.at(store, values));
     }
 
-    /** Warns in the program's log. */
-    void notice(String text) {
-        environment.publish(new StoreEvent.Noticed(store.toString(), text, null));
-    }
-
     /** Keeps the store from being closed because nobody uses it. */
     DurableStore enter() {
         users.incrementAndGet();
