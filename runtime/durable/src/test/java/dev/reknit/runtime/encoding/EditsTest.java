@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
+import dev.reknit.runtime.state.collections.TrackedLinkedList;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -90,6 +91,26 @@ class EditsTest {
                 chain.clear();
                 chain.add(merged);
             }
+        }
+    }
+
+    /** The size check cannot notice these if a collection fails to report them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void changesThatKeepTheSize_areWritten(boolean linked) {
+        List<Integer> list = linked ? new TrackedLinkedList<>(numbers(300)) : numbers(300);
+        List<Runnable> changes = List.of(
+                () -> list.set(100, -1),
+                () -> list.sort(null),
+                () -> list.subList(5, 8).sort(Collections.reverseOrder()),
+                () -> list.replaceAll(each -> each == 50 ? -2 : each),
+                () -> list.subList(9, 11).replaceAll(each -> -each),
+                () -> list.add(20, list.remove(200)));
+        commit(list);
+        for (Runnable each : changes) {
+            each.run();
+            assertThat(commit(list)).hasSizeLessThan(64);
+            assertThat(read()).isEqualTo(list);
         }
     }
 

@@ -200,7 +200,7 @@ class CollectionEditsTest {
             crate.putAndCount(1);
             CollectionKind.ARRAY_LIST.put(crate.contents(), 2);
             Checkpoints.checkpoint(crate);
-            crate.atomically(all -> CollectionKind.ARRAY_LIST.put(all, 3));
+            crate.putAndCount(3);
 
             assertThat(recovered(withoutNewestCheckpoint())).isEqualTo(crate.toString());
         }
