@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries objects between a store of one process and a replicated one, without their classes: for the way from one machine to several, and for backups. For one
  * thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ReplicaCheckpoints implements AutoCloseable {
     /** The type of a record behind the objects of a checkpoint, with a call that no process has made yet. */

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The numbers of the classes in what is written: 2, 3, 4 …. A class has the same number for as long as its description stays the same. Safe for use by
  * several threads.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ClassTable {
     /** In the place of a class's number: more contents for an object that was begun in a record before. */

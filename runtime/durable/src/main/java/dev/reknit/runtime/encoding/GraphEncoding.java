@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Writes one checkpoint of a graph into records: a root and all it refers to that is not saved by the {@link ObjectTable}, and what has changed of
  * what is. To be used by the thread that has the graph's lock, once. If what it has written does not become safe, the next one has to write all that is
  * {@linkplain #written named} once more.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GraphEncoding {
     private final ObjectTable table;

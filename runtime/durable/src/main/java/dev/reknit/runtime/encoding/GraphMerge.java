@@ -14,6 +14,8 @@ import java.util.function.LongConsumer;
  * Makes one full checkpoint of a full one and those that build on it, from the bytes alone: no class is loaded, no object made, and no live object
  * looked at. Of each object the newest record is kept, changes of maps are worked in, and what nothing kept leads to is left out. Numbers stay what
  * they are, so later increments fit the result as well, if they take for unknown what is {@linkplain #forEachLeftOut left out}. For one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class GraphMerge {
     private final StoredGraph stored = new StoredGraph();

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * objects of the platform, and those that code may write which is not woven.
  *
  * <p>For whoever has the graph's lock; only the keeper is told by any thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class ObjectTable extends Numbers {
     private static final int FEW = 64;

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Compares objects with what a {@link GraphEncoding} has written of them. An object is watched from the moment on when it is written; who writes to it
  * in the same moment may not see that yet, and what he writes may not be seen by the encoding. So each is looked at once more. For whoever has the
  * graph's lock; may be done piece by piece.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class SecondLook {
     private final ObjectTable table;

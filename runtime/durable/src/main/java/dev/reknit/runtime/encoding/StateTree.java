@@ -11,6 +11,8 @@ import java.util.Set;
 /**
  * Reads the records of a graph without any of its classes, for tools that show or compare what is saved. Nothing of the application is loaded or run. For
  * one thread.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class StateTree {
     private final GraphDecoding platform = new GraphDecoding(StateTypes.of(null, List.of()));

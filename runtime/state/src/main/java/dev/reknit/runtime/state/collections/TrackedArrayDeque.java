@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * An {@link ArrayDeque} that logs its changes. Storage and reading are the superclass's, as are the
  * many methods that only call those here. An element that was taken out of the middle is put back
  * from the nearer end, as it was taken out.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1;

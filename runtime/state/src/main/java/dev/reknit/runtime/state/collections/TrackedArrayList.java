@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * one element is logged as that element; one of a range as the range's elements before, which costs
  * no more than making it. The superclass's own iterators change the list by its public methods only,
  * and need no others.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedArrayList<E extends @Nullable Object> extends ArrayList<E>
         implements TrackedCollection, Marked {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * and the superclass's nodes are not used. Taken back is what this thread did: an offered element
  * goes, unless another thread has polled it; a polled one returns to the front; one that was removed from
  * behind others returns behind as many.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue<E>
         implements TrackedCollection, Marked {

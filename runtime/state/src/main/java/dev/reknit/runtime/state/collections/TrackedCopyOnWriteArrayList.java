@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * A {@link CopyOnWriteArrayList} that logs its changes. Each is a {@link Splice}, learnt under the
  * superclass's lock, or from what its method returns; taking it back leaves alone what other
  * threads did meanwhile.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> extends CopyOnWriteArrayList<E>
         implements TrackedCollection, Marked {

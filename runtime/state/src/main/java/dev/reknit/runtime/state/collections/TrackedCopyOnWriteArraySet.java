@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link CopyOnWriteArraySet} that logs its changes: a {@link TrackedCopyOnWriteArrayList} does. The
  * superclass's list stays empty, since it adds at its end only, and so cannot put back an element.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedCopyOnWriteArraySet<E extends @Nullable Object> extends CopyOnWriteArraySet<E>
         implements TrackedCollection, Marked {

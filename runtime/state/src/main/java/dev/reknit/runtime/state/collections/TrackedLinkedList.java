@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the elements are in nodes of its own, and those of the superclass are not used. Each change is one of links
  * between two nodes ({@link LinkedNodes}); parts and bulk operations are {@code AbstractList}'s and
  * {@code List}'s, which work by the iterator.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedList<E>
         implements TrackedCollection, Marked {

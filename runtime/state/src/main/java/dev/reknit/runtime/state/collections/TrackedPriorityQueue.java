@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code PriorityQueue.spliterator()} is final and shows the superclass's heap. Streams of this
  * class come from its own; woven code calls {@link #spliterator(PriorityQueue)}. Others that call the
  * method itself find one object there whose class says what is wrong.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements TrackedCollection, Marked {
     private static final long serialVersionUID = 1;
