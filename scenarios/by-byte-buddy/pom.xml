@@ -25,6 +25,10 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-reactor</artifactId>
         </dependency>
+        <dependency>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

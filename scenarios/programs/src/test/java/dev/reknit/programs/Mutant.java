@@ -19,9 +19,9 @@ final class Mutant extends ClassLoader {
     /**
      * A method that is not called any more where a class calls it; it returns null, 0 or what is said.
      *
-     * @param type the simple name of the class
+     * @param type the simple name of the class; several are separated by {@code |}
      * @param method where in it, or empty for everywhere
-     * @param called the name of the method that is not called
+     * @param called the name of the method that is not called, or several
      * @param instead what it returns, if that is a number or a boolean
      */
     record Defect(String name, String type, String method, String called, int instead) {
@@ -61,7 +61,7 @@ final class Mutant extends ClassLoader {
                 throw new ClassNotFoundException(name);
             }
             byte[] classFile = in.readAllBytes();
-            byte[] defined = name.endsWith("." + defect.type()) ? changed(classFile) : classFile;
+            byte[] defined = name.matches(".*\\.(" + defect.type() + ")") ? changed(classFile) : classFile;
             return defineClass(name, defined, 0, defined.length);
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
@@ -92,7 +92,7 @@ final class Mutant extends ClassLoader {
         return new MethodVisitor(Opcodes.ASM9, code) {
             @Override
             public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-                if (!name.equals(defect.called())) {
+                if (!name.matches(defect.called())) {
                     super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
                     return;
                 }

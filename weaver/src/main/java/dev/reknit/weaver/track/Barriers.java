@@ -1,6 +1,7 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.track.TouchRules.Barrier;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
@@ -27,6 +28,9 @@ final class Barriers extends Operands {
     private int written;
     private boolean writesArrays;
     private boolean letsArraysOut;
+
+    /** Whether the last call has returned a collector that creates its collection. */
+    private boolean hasNewCollector;
 
     /**
      * The code that gets barriers.
@@ -248,7 +252,48 @@ final class Barriers extends Operands {
         if (name.equals("<init>")) {
             construction.isOwn();
         }
+        int slots = (Type.getArgumentsAndReturnSizes(descriptor) >> 2) - 1;
+        touch(opcode, owner, name, descriptor, slots);
+        boolean creates = escapes.touches().isEnabled() && createsUntracked(owner, name, slots);
+        hasNewCollector = owner.equals("java/util/stream/Collectors")
+                && (name.equals("toList") || name.equals("toSet") || name.equals("toMap") || name.equals("groupingBy"));
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+        if (creates) {
+            new TouchBarriers(mv, body.log()).created();
+        }
+    }
+
+    private void touch(int opcode, String owner, String name, String descriptor, int slots) {
+        Barrier[] barriers = escapes.touches().of(opcode, owner, name, descriptor);
+        if (barriers == null) {
+            return;
+        }
+        if (barriers[0] == Barrier.WRITING && isNew(operand(slots))) {
+            barriers[0] = Barrier.NONE;
+        }
+        Type[] arguments = Type.getArgumentTypes(descriptor);
+        boolean any = barriers[0] != Barrier.NONE;
+        for (int i = 0; i < arguments.length; i++) {
+            if (arguments[i].getSort() == Type.ARRAY && escapes.holdsValues(arguments[i])) {
+                barriers[i + 1] = Barrier.NONE; // It was let out.
+            }
+            any |= barriers[i + 1] != Barrier.NONE;
+        }
+        if (any) {
+            TouchBarriers code = new TouchBarriers(mv, body.log());
+            locals = Math.max(locals, code.before(opcode, owner, name, descriptor, barriers, body.locals()));
+            written++;
+        }
+    }
+
+    /** Whether a call leaves a new mutable object on the stack, or a typed view of a buffer that it has touched. */
+    private boolean createsUntracked(String owner, String name, int slots) {
+        if (name.equals("<init>")) {
+            return TouchRules.isMutable(owner) && operand(slots) == Kind.FRESH && operand(slots + 1) == Kind.FRESH;
+        }
+        return owner.equals("java/nio/ByteBuffer")
+                ? name.startsWith("as") || name.equals("allocate")
+                : hasNewCollector && owner.equals("java/util/stream/Stream") && name.equals("collect");
     }
 
     @Override

@@ -42,11 +42,18 @@ final class Escapes {
     private final ClassModel type;
     private final TrackedNest nest;
     private final ClassIndex index;
+    private final TouchRules touches;
 
     Escapes(ClassModel type, TrackedNest nest, ClassIndex index) {
         this.type = type;
         this.nest = nest;
         this.index = index;
+        this.touches = new TouchRules(type, nest, index, this);
+    }
+
+    /** The same question for other objects than arrays. */
+    TouchRules touches() {
+        return touches;
     }
 
     /** Whether a method may write to an array that it is given, without logging that. */
@@ -59,7 +66,7 @@ final class Escapes {
     }
 
     /** Whether what runs is code of the nest: it cannot be overridden elsewhere. */
-    private boolean isLogged(int opcode, String owner, String name, String descriptor) {
+    boolean isLogged(int opcode, String owner, String name, String descriptor) {
         if (!owner.equals(type.name()) && nest.find(owner) == null) {
             return false;
         }

@@ -10,6 +10,7 @@ import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.OpenFieldLog;
+import dev.reknit.runtime.state.TouchLog;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.collections.IterationOrder;
@@ -23,6 +24,7 @@ final class Names {
     static final String LOG_DESCRIPTOR = Type.getDescriptor(UndoLog.class);
     static final String ARRAYS = Type.getInternalName(ArrayLog.class);
     static final String OPEN_FIELDS = Type.getInternalName(OpenFieldLog.class);
+    static final String TOUCH_LOG = Type.getInternalName(TouchLog.class);
     static final String TRACKED = Type.getInternalName(Tracked.class);
     static final String TRACKED_DESCRIPTOR = Type.getDescriptor(Tracked.class);
     static final String TRACKED_FACE =
@@ -39,6 +41,8 @@ final class Names {
     static final String UNDO = Marks.PREFIX + "undo";
     static final String REACH = Marks.PREFIX + "reach";
     static final String TOUCH = Marks.PREFIX + "touch";
+    static final String TOUCHES = Marks.PREFIX + "touches";
+    static final String REFERENCE = Marks.PREFIX + "reference$";
     static final String MARK = Marks.PREFIX + "mark";
     static final String BORN = Marks.PREFIX + "born";
     static final String MET = Marks.PREFIX + "met";

@@ -42,10 +42,10 @@ public final class Reflection {
         return false;
     }
 
-    /** For a durable class whose methods lead to one: checkpoints find what it writes, but no log has what was there before. */
+    /** For a durable class whose methods lead to one, which may have kept a part from an earlier call. */
     public static Optional<Problem> warning(ClassModel durable, TrackedNest nest) {
-        String message = "its methods lead to writes by reflection. A call that fails may not take these back, and each"
-                + " checkpoint compares the whole state to find them; change a copy and put that in its place, or call setters";
+        String message = "its methods lead to writes by reflection. Each checkpoint and each atomic call"
+                + " compares the whole state to find them; change a copy and put that in its place, or call setters";
         return Optional.ofNullable(nest.saved().get(durable.name()))
                 .filter(SavedClass::reflects)
                 .map(any -> new Problem(

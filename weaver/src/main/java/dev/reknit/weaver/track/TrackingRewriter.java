@@ -42,6 +42,7 @@ public final class TrackingRewriter extends ClassVisitor {
     private final ClassIndex index;
     private final Escapes escapes;
     private final OpenFields open;
+    private final ReferenceBridges bridges;
     private final Scan scan;
     private final PlainCreations plain;
     private final @Nullable Long serialVersion;
@@ -73,6 +74,7 @@ public final class TrackingRewriter extends ClassVisitor {
         this.index = index;
         this.escapes = new Escapes(type, nest, index);
         this.open = new OpenFields(type, nest, index);
+        this.bridges = new ReferenceBridges(type, escapes.touches());
         this.scan = new Scan(type, nest, escapes, open, checkpointed);
         this.plain = PlainCreations.in(classFile, type, nest);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);
@@ -153,7 +155,8 @@ public final class TrackingRewriter extends ClassVisitor {
 
     /** Where objects outlive the process, time and chance come from the journal, or go into it; and it matters which orders calls meet. */
     private MethodVisitor recorded(MethodVisitor next) {
-        return nest.saved().isEmpty() ? next : new RecordedCalls(new Iterations(next, type.name()));
+        MethodVisitor bridged = bridges.around(next);
+        return nest.saved().isEmpty() ? bridged : new RecordedCalls(new Iterations(bridged, type.name()));
     }
 
     private Creations creations(MethodVisitor next, boolean isConstructor) {
@@ -173,6 +176,10 @@ public final class TrackingRewriter extends ClassVisitor {
     @Override
     public void visitEnd() {
         classFile.accept(new ScopedBodies(), ClassReader.EXPAND_FRAMES);
+        bridges.write(cv);
+        if (escapes.touches().isEnabled() && !type.isInterface()) {
+            constant(Opcodes.ACC_SYNTHETIC, Names.TOUCHES, "Z", 1);
+        }
         if (tracked != null) {
             new Members(cv, type, tracked).write();
         }
@@ -184,13 +191,17 @@ public final class TrackingRewriter extends ClassVisitor {
             new SavedMembers(cv, type, saved).write();
         }
         if (serialVersion != null) {
-            int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL;
-            FieldVisitor field = super.visitField(flags, "serialVersionUID", "J", null, serialVersion);
-            if (field != null) {
-                field.visitEnd();
-            }
+            constant(0, "serialVersionUID", "J", serialVersion);
         }
         super.visitEnd();
+    }
+
+    private void constant(int access, String name, String descriptor, Object value) {
+        int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | access;
+        FieldVisitor field = super.visitField(flags, name, descriptor, null, value);
+        if (field != null) {
+            field.visitEnd();
+        }
     }
 
     /** Class files of Java 5 have no frames. */

@@ -31,8 +31,7 @@ class ReflectionTest {
 
         assertThat(weaver.weave(classFile, index).report().problems())
                 .extracting(Problem::message)
-                .anyMatch(
-                        each -> each.startsWith("its methods lead to writes by reflection. A call that fails may not"));
+                .anyMatch(each -> each.startsWith("its methods lead to writes by reflection. Each checkpoint"));
     }
 
     @ParameterizedTest

@@ -17,6 +17,7 @@ final class CallChanges implements ChangedObjects {
     private final ObjectTable table;
     private final UnmarkedParts unmarked;
     private final CallDoubts doubts = new CallDoubts();
+    private final DurableParts parts;
 
     private Origin origin = Origin.OTHER_CODE;
     private boolean any;
@@ -35,6 +36,11 @@ final class CallChanges implements ChangedObjects {
         this.state = state;
         this.table = table;
         this.unmarked = unmarked;
+        this.parts = new DurableParts(state);
+    }
+
+    DurableParts parts() {
+        return parts;
     }
 
     CallDoubts doubts() {
@@ -151,6 +157,22 @@ final class CallChanges implements ChangedObjects {
                 doubts.usedNew(object);
             }
         }
+    }
+
+    @Override
+    public void touched(Object part) {
+        boolean unused = table.isChanged(part, true); // The next comparison starts from these contents.
+        if (origin == Origin.JOURNALED_CALL
+                && (table.comparesLittle() || unmarked.isAnyHandedOut() || unmarked.isAnyGiven())) {
+            // Here the next call would have found a write of another thread, which the new contents now hide.
+            doubts.changed(part);
+        }
+        changed(part);
+    }
+
+    @Override
+    public void touchedUnknown() {
+        any |= origin == Origin.OTHER_CODE;
     }
 
     private void changedGiven(Object object) {

@@ -383,11 +383,6 @@ final class DurableObject implements JournalOwner {
         }
     }
 
-    /** Whether something is a part of its state; false if calls leave no time to look. */
-    boolean has(Object part) {
-        return betweenCalls(() -> unsaved.has(part));
-    }
-
     /** Compares what was handed out, as the next journaled call would; false if calls leave no time for that. */
     boolean lookAtHandedOut() {
         return betweenCalls(() -> {
@@ -439,6 +434,11 @@ final class DurableObject implements JournalOwner {
     @Override
     public boolean mayHave(Object part) {
         return unsaved.unmarked().mayBePart(part);
+    }
+
+    @Override
+    public DurableParts parts() {
+        return unsaved.calls().parts();
     }
 
     @Override

@@ -30,8 +30,13 @@ final class SharedParts {
     }
 
     private static void tell(Object part, DurableObject one, DurableObject other) {
-        if (other.has(part) && one.has(part)) {
+        if (has(other, part) && has(one, part)) {
             one.store().report(StoreCode.STATE_SHARED, part.getClass().getTypeName(), one, other);
         }
+    }
+
+    /** False if calls leave no time to look. */
+    private static boolean has(DurableObject durable, Object part) {
+        return durable.betweenCalls(() -> durable.unsaved().has(part));
     }
 }

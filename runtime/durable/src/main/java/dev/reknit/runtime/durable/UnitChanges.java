@@ -42,6 +42,7 @@ final class UnitChanges implements ChangedObjects {
             if (each.listener() instanceof DurableObject durable) {
                 locked.add(durable);
                 byKeeper.put(durable.keeper(), durable);
+                anyPart |= durable.parts().takeAssumedOutside();
             }
         });
     }
@@ -139,6 +140,16 @@ final class UnitChanges implements ChangedObjects {
     @Override
     public void copied(Object object) {
         tell(object, each -> each.isChangedInUnit(object), each -> each.calls().changed(object));
+    }
+
+    @Override
+    public void touched(Object part) {
+        tell(part, each -> each.mayHave(part), each -> each.calls().touched(part));
+    }
+
+    @Override
+    public void touchedUnknown() {
+        anyPart = true;
     }
 
     /** What bears no mark may belong to any of them that has met it. */

@@ -48,6 +48,11 @@ final class Done {
         set(Digest.mix(Digest.mix(before, log.digestSince(mark)), outcome), 0, WrittenHash.UNKNOWN);
     }
 
+    /** The call has changed a collection without entries, which a checkpoint may bring back as a tracked one. */
+    void forgetCollections() {
+        collections = 0;
+    }
+
     void set(long ofReplaced, int ofCollections, long ofWritten) {
         replaced = ofReplaced;
         collections = ofCollections;

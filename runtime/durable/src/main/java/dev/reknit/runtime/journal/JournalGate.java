@@ -412,6 +412,9 @@ public final class JournalGate {
                     done.lookAsFirstVersion(log, mark, hashBefore, outcome);
                 } else {
                     done.look(log, opened, mark, hashBefore, outcome, comparable());
+                    if (moment != null && log.hasChangedTouchedCollection()) {
+                        done.forgetCollections();
+                    }
                 }
                 hashAfter = done.after();
                 if (moment != null) {

@@ -102,6 +102,11 @@ public enum StoreCode implements Condition {
             "object shared by two durable objects is recovered as two copies",
             "class object other",
             "keep it in one and its key in the other, or make it durable itself"),
+    LARGE_PART_COPIED(
+            WARN,
+            "call copies a large part of the state for code that is not woven",
+            "place size",
+            "pass only the objects or values that the code needs"),
     REFLECTIVE_WRITE_POSSIBLE(
             WARN,
             "class writes by reflection, so checkpoints compare its whole state",

@@ -2,7 +2,11 @@ package dev.reknit.runtime.state;
 
 import org.jspecify.annotations.Nullable;
 
-/** Is told which objects were changed. */
+/**
+ * Is told which objects were changed.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface ChangedObjects {
     /**
      * Anything of an object may have changed.
@@ -23,6 +27,14 @@ public interface ChangedObjects {
     default void copied(Several all) {
         all.forEach(this::copied);
     }
+
+    /** Code without barriers has changed a part, as a comparison shows. */
+    default void touched(Object part) {
+        changed(part);
+    }
+
+    /** Such code has changed an object that is either outside of the state, or a part that no checkpoint has yet. */
+    default void touchedUnknown() {}
 
     /** An array was copied, since it was written or given to other code. */
     default void copiedArray(Object array, Object before) {

@@ -4,7 +4,11 @@ import dev.reknit.runtime.event.Site;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Is told of what checkpointed calls on one object changed. */
+/**
+ * Is told of what checkpointed calls on one object changed.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface CommitListener {
     /**
      * A call on the object that is not within another one on it has ended and logged something, and its changes stand, unless a
@@ -64,6 +68,11 @@ public interface CommitListener {
     /** Whether an object may be a part of the state. */
     default boolean mayHave(Object part) {
         return false;
+    }
+
+    /** The parts of the state, for {@link TouchLog}; null if calls are not to look for unlogged changes. */
+    default @Nullable StateParts parts() {
+        return null;
     }
 
     /** Whether other machines have the object, too, so that nobody may wait for its calls within a scope on it. */

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,9 @@ final class LogScope extends Scope {
 
     /** Knows the parameters that were looked through: those of a lambda come again and again. */
     private @Nullable Wrappers wrappers;
+
+    /** Null until something is touched. */
+    private @Nullable ScopeTouches touches;
 
     LogScope(UndoLog log, int depth) {
         this.log = log;
@@ -260,6 +264,70 @@ final class LogScope extends Scope {
         return false;
     }
 
+    boolean hasCopied(Object object) {
+        return copied != null && copied.contains(object);
+    }
+
+    ScopeTouches touches() {
+        if (touches == null) {
+            touches = new ScopeTouches(log);
+        }
+        return touches;
+    }
+
+    boolean hasTouched(Object object) {
+        return touches != null && touches.has(object);
+    }
+
+    /** Whether this scope or one within it has touched a part. */
+    boolean hasTouchedParts() {
+        return (touches != null && touches.all().stream().anyMatch(each -> each.certain))
+                || (depth + 1 < log.depth() && log.scope(depth + 1).hasTouchedParts());
+    }
+
+    boolean hasChangedTouchedCollection() {
+        return touches != null && touches.hasChangedCollection();
+    }
+
+    void reportRecentTouches() {
+        withTouches(ScopeTouches::reportRecent);
+    }
+
+    void entriesDropped() {
+        if (touches != null) {
+            touches.limitPositions();
+        }
+    }
+
+    /** Whether a listener reads the log when this scope ends. An atomic unit reads it once, when it commits. */
+    private boolean isCommitPoint() {
+        return log.unit() == null && (repeatable || (listener() != null && outermostOnItsObject() == this));
+    }
+
+    private void reportTouches() {
+        if (touches != null && !undone && isCommitPoint()) {
+            try {
+                withTouches(ScopeTouches::report);
+                withTouches(ScopeTouches::retainReported);
+            } catch (VirtualMachineError exhausted) {
+                // The scope has to end. Replay repeats the change, and the comparison of a checkpoint finds it.
+            }
+        }
+    }
+
+    /** Comparing may call methods of the application, which must not log. */
+    private void withTouches(Consumer<ScopeTouches> action) {
+        ScopeTouches own = touches;
+        if (own != null) {
+            UndoLog paused = UndoLog.pause();
+            try {
+                action.accept(own);
+            } finally {
+                UndoLog.resume(paused);
+            }
+        }
+    }
+
     private Capture capture(CheckpointPlan plan) {
         Set<Object> known = copied;
         if (known == null) {
@@ -299,6 +367,7 @@ final class LogScope extends Scope {
     @Override
     public void succeeded() {
         endInner();
+        reportTouches();
         refuseChanges();
         end();
     }
@@ -315,6 +384,7 @@ final class LogScope extends Scope {
             // The test that the other policy is about to run threw: it will throw there, and fail the call.
             restoreFor(failure);
         } finally {
+            reportTouches();
             refuseChanges();
             end();
         }
@@ -338,6 +408,9 @@ final class LogScope extends Scope {
                 unit.takeBack();
                 restore(called, null);
             } else {
+                if (touches != null) {
+                    withTouches(ScopeTouches::report);
+                }
                 unit.commit(log);
             }
         } catch (Throwable failure) {
@@ -382,6 +455,7 @@ final class LogScope extends Scope {
         try {
             endInner();
             restoreFor(failure);
+            reportTouches();
         } finally {
             end();
         }
@@ -421,18 +495,38 @@ final class LogScope extends Scope {
         }
     }
 
+    private List<Touch> touchesToRestore() {
+        try {
+            withTouches(own -> {
+                own.report();
+                log.touches().resolve(this);
+            });
+        } catch (RuntimeException | VirtualMachineError unresolved) {
+            // The known parts are restored all the same.
+        }
+        return touches().toRestore(referencesBefore);
+    }
+
     private int undo(List<RestoreFailure> damages) {
+        List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> known = copied;
         copied = null;
         List<GraphSnapshot> taken = new ArrayList<>(0);
         List<Runnable> told = Keeper.takingBack(log, referencesBefore);
         int restored;
         try {
-            restored = log.undoTo(referencesBefore, damages, taken);
+            restored = log.undoTo(referencesBefore, damages, taken, touched);
         } finally {
             told.forEach(Runnable::run);
         }
         undone = true;
+        if (touches != null && depth > 0) {
+            withTouches(own -> own.rolledBack(touched));
+            if (isCommitPoint()) {
+                // Of the restored objects, only those that keep() passes on need a touch before their copy.
+                touches().all().removeIf(each -> !each.reported && (known == null || !known.contains(each.object)));
+            }
+        }
         log.rollback().runLogging();
         if (depth > 0) {
             log.scope(depth - 1).savedAgain = 0;
@@ -481,6 +575,13 @@ final class LogScope extends Scope {
         }
         if (isInterim) {
             log.interim().ended(this, !undone);
+        }
+        ScopeTouches own = touches;
+        if (own != null) {
+            touches = null;
+            if (depth > 0) {
+                log.scope(depth - 1).touches().adopt(own);
+            }
         }
         plan = null;
         self = null;

@@ -1,5 +1,9 @@
 package dev.reknit.runtime.state;
 
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +25,7 @@ final class LoggedEntries {
         while (end > from) {
             long start = numbers[endOfNumbers - 1];
             Undo how = (Undo) Objects.requireNonNull(references[end - 1]);
-            if (how != EntryStack.NOTHING) {
+            if (how != EntryStack.NOTHING && !(how instanceof TouchUndo)) {
                 sum += digest(how, (int) (start >>> 32), end - 1, (int) start, endOfNumbers - 1);
             }
             end = (int) (start >>> 32);
@@ -128,6 +132,39 @@ final class LoggedEntries {
         }
     }
 
+    /** For each object with entries from a mark on, where the oldest of them begins. */
+    Map<Object, Integer> oldestPositions(int from) {
+        Map<Object, Integer> oldest = new IdentityHashMap<>();
+        for (int end = log.mark(), numbers = log.numbersDone(); end > from; ) {
+            long start = log.numbers[numbers - 1];
+            int first = EntryStack.references(start);
+            Undo how = (Undo) Objects.requireNonNull(log.references[end - 1]);
+            Object changed = first == end - 1 ? null : how.changed(log.references[first], log.references[end - 2]);
+            if (changed instanceof GraphSnapshot snapshot) {
+                snapshot.forEach(each -> oldest.put(each, first));
+            } else if (changed != null) {
+                oldest.put(changed, first);
+            }
+            end = first;
+            numbers = EntryStack.numbers(start);
+        }
+        return oldest;
+    }
+
+    /** The woven objects that entries from a mark on refer to, which includes the removed ones. */
+    List<Object> holders(int from) {
+        List<Object> holders = new ArrayList<>();
+        for (int i = from; i < log.mark(); i++) {
+            Object reference = log.references[i];
+            for (Object each : reference instanceof Object[] many ? many : new Object[] {reference}) {
+                if (each instanceof Tracked) {
+                    holders.add(each);
+                }
+            }
+        }
+        return holders;
+    }
+
     private void tell(Undo how, int first, int end, ChangedObjects to) {
         @Nullable Object[] references = log.references;
         Object changed =
@@ -139,6 +176,10 @@ final class LoggedEntries {
             to.copied(several);
         } else if (how == ArrayLog.WHOLE) {
             to.copiedArray(changed, Objects.requireNonNull(references[first]));
+        } else if (how == TouchUndo.PART) {
+            to.touched(changed);
+        } else if (how == TouchUndo.POSSIBLE_PART) {
+            to.touchedUnknown();
         } else if (how.key != 0) {
             to.changed(changed, key(how, first, end));
         } else {

@@ -15,6 +15,10 @@ final class Rollback {
     private List<GraphSnapshot> snapshots = List.of();
     private List<RestoreFailure> damages = List.of();
     private int restored;
+
+    /** Those of the snapshots that are made of touches, and must not get into the log. */
+    private final Set<GraphSnapshot> ofTouches = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
     private final List<Runnable> toLog = new ArrayList<>(0);
     private final Map<GraphSnapshot, Damaged> damaged = new IdentityHashMap<>(0);
 
@@ -57,6 +61,27 @@ final class Rollback {
         }
     }
 
+    /**
+     * Restores the touches that are newer than all entries up to a mark.
+     *
+     * @param count how many of the list are not restored yet
+     * @return how many are left
+     */
+    int restore(List<Touch> touched, int count, int mark) {
+        int left = count;
+        while (left > 0 && touched.get(left - 1).position >= mark) {
+            left--;
+        }
+        if (left < count) {
+            List<Saved<?, ?>> contents = new ArrayList<>();
+            touched.subList(left, count).forEach(each -> contents.addAll(each.before));
+            GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), 1); // The changed ones count as entries.
+            ofTouches.add(snapshot);
+            restore(snapshot);
+        }
+        return left;
+    }
+
     /** Has tables find their keys again that were restored before their keys were. */
     void settle() {
         if (!damaged.isEmpty()) {
@@ -89,6 +114,10 @@ final class Rollback {
 
     /** Ends, and lets go of everything. */
     void end() {
+        if (!ofTouches.isEmpty()) {
+            snapshots.removeIf(ofTouches::contains);
+            ofTouches.clear();
+        }
         if (!damaged.isEmpty()) {
             damaged.clear();
         }

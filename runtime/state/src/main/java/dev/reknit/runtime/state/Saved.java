@@ -31,6 +31,11 @@ final class Saved<T, S> {
         return contents;
     }
 
+    /** Names the objects that the contents refer to. */
+    void references(Codec.References to) {
+        codec.references(contents, to);
+    }
+
     ObjectPath place() {
         return place;
     }

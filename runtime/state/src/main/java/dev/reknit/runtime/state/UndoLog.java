@@ -40,7 +40,11 @@ import org.jspecify.annotations.Nullable;
  * code reads them or a tracked collection hands them out. Copying all of them at the beginning would cost a walk over the whole state
  * for one {@code Date} in a corner of it.
  *
+ * <p>{@link Touches} finds the changes that code without barriers makes to durable objects.
+ *
  * <p>Belongs to one thread.
+ *
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class UndoLog extends EntryStack {
     private static final UndoLog NONE = new UndoLog(ScopeSlot.ofNobody());
@@ -91,6 +95,7 @@ public final class UndoLog extends EntryStack {
     private final Rollback rollback = new Rollback();
     private final InterimChanges interim = new InterimChanges(this);
     private final ArrayMarks arrays = new ArrayMarks(this);
+    private final Touches touches = new Touches(this);
 
     private UndoLog(ScopeSlot slot) {
         this.slot = slot;
@@ -193,12 +198,24 @@ public final class UndoLog extends EntryStack {
         stamping = renewed;
     }
 
+    Touches touches() {
+        return touches;
+    }
+
+    /** Whether the innermost scope has changed an untracked collection of the state that it has only touched. */
+    public boolean hasChangedTouchedCollection() {
+        return scopes.innermost().hasChangedTouchedCollection();
+    }
+
     InterimChanges interim() {
         return interim;
     }
 
     /** The scope of a {@linkplain #beginRepeatable repeatable} call is about to be opened: those around it {@linkplain InterimChanges tell} what they have changed. */
     public void beforeRepeatable() {
+        for (int i = 0; i < depth(); i++) {
+            scope(i).reportRecentTouches();
+        }
         interim.beforeRepeatable();
     }
 
@@ -308,18 +325,21 @@ public final class UndoLog extends EntryStack {
      *
      * @param damages takes what could not be put back
      * @param taken takes what had been copied, the last first
+     * @param touched copies to restore in turn with the entries, the oldest first
      * @return how many objects and changes were put back
      */
-    int undoTo(int toReferences, List<RestoreFailure> damages, List<GraphSnapshot> taken) {
+    int undoTo(int toReferences, List<RestoreFailure> damages, List<GraphSnapshot> taken, List<Touch> touched) {
         UndoLog before = slot.active;
         boolean busyBefore = busy;
         slot.active = null;
         busy = true;
         rollback.begin(damages, taken);
         try {
+            int left = rollback.restore(touched, touched.size(), mark());
             while (mark() > toReferences) {
                 undoLast();
                 rollback.count();
+                left = rollback.restore(touched, left, mark());
             }
             rollback.settle();
         } catch (VirtualMachineError exhausted) {
@@ -377,6 +397,7 @@ public final class UndoLog extends EntryStack {
                 references = references(start);
                 numbers = numbers(start);
             }
+            ending.entriesDropped();
             arrays.saveSpent();
         } catch (VirtualMachineError exhausted) {
             // Entries too many do no harm.
@@ -415,6 +436,7 @@ public final class UndoLog extends EntryStack {
     /** Ends the innermost scope; what it logged is the next outer one's. */
     void close(long outerEpoch, long outerNewborn) {
         scopes.closed();
+        touches.closed();
         epoch = outerEpoch;
         stamping = Math.max(outerEpoch, renewed);
         newborn = outerNewborn;
@@ -521,7 +543,7 @@ public final class UndoLog extends EntryStack {
     static boolean hasChangedNothing(Thread thread, InstanceLock lock) {
         UndoLog log = ScopeSlot.of(thread);
         LogScope call = log == null ? null : log.outermostOn(lock);
-        return log != null && log.unit == null && call != null && call.start() == log.mark();
+        return log != null && log.unit == null && call != null && call.start() == log.mark() && !call.hasTouchedParts();
     }
 
     @Nullable

@@ -222,7 +222,7 @@ class LogScopeTest {
         });
         object.flag(true);
 
-        log.undoTo(0, damages, new ArrayList<>());
+        log.undoTo(0, damages, new ArrayList<>(), List.of());
         scope.succeeded();
 
         assertThat(object.number()).isZero();

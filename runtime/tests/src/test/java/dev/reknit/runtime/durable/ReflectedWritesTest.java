@@ -68,7 +68,8 @@ class ReflectedWritesTest {
     static final class Unseen extends Lines {
         @Journaled
         void add(int amount) throws ReflectiveOperationException {
-            Reflecting.addUnseen(last(), amount);
+            Reflecting.TARGET.set(last());
+            Reflecting.addToTarget(amount);
         }
     }
 

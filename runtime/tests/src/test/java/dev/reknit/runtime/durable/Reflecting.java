@@ -4,7 +4,15 @@ import java.lang.reflect.Field;
 
 /** Writes as a library does: the classes that it writes to know nothing of it. */
 final class Reflecting {
+    /** Hands an object over without passing it, so that no call copies it and only an audit finds the write. */
+    static final ThreadLocal<Object> TARGET = new ThreadLocal<>();
+
     private Reflecting() {}
+
+    static void addToTarget(int amount) throws ReflectiveOperationException {
+        addUnseen(TARGET.get(), amount);
+        TARGET.remove();
+    }
 
     static void add(Object object, int amount) throws ReflectiveOperationException {
         Field field = total(object);

@@ -1,0 +1,134 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.OpenPackages;
+import java.lang.reflect.Field;
+import java.nio.Buffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * How a {@link PartWalk} treats the instances of a class. Unlike a {@link CaptureLayout}, it covers logged and final
+ * fields, since reflection writes those, too.
+ *
+ * @param codecs read and restore the contents
+ */
+record PartLayout(Role role, List<Codec<?, ?>> codecs) {
+    private static final PartLayout IGNORED = new PartLayout(Role.IGNORED, List.of());
+
+    private static final String TRACKED_COLLECTIONS = PartLayout.class.getPackageName() + ".collections";
+
+    private static final List<String> WRAPPERS = List.of(
+            "java.util.Arrays$ArrayList",
+            "java.util.Collections$Synchronized",
+            "java.util.Collections$Checked",
+            "java.util.Collections$SetFromMap");
+
+    private static final ClassValue<PartLayout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected PartLayout computeValue(Class<?> type) {
+            try {
+                return examine(type);
+            } catch (LinkageError missing) {
+                return IGNORED;
+            }
+        }
+    };
+
+    enum Role {
+        /** Values, and objects that cannot be state. */
+        IGNORED,
+        /** Tracked collections and views: only the elements need copies. */
+        CONTAINER,
+        /** Records and lambdas: only the objects in their fields need copies. */
+        HOLDER,
+        /** Arrays and the mutable classes of the JDK. */
+        MUTABLE,
+        /** Mutable collections that write to another collection or to an array. */
+        WRAPPER,
+        BUFFER,
+        /** Streams and iterators, whose elements cannot be read in advance. */
+        CURSOR,
+        WOVEN,
+        /** Other classes: services, or parts that are saved by a codec. */
+        UNWOVEN
+    }
+
+    static PartLayout of(Object object) {
+        return object instanceof String ? IGNORED : LAYOUTS.get(object.getClass());
+    }
+
+    private static PartLayout examine(Class<?> type) {
+        if (type.isArray()) {
+            return new PartLayout(Role.MUTABLE, List.of(JdkCodecs.array(type)));
+        }
+        if (Enum.class.isAssignableFrom(type) || (type.isHidden() && TouchLog.hasBarriers(type))) {
+            return IGNORED;
+        }
+        boolean tracked = type.getPackageName().equals(TRACKED_COLLECTIONS);
+        if (tracked || TypeRules.isJdk(type)) {
+            if (Iterator.class.isAssignableFrom(type) || Stream.class.isAssignableFrom(type)) {
+                return new PartLayout(Role.CURSOR, List.of());
+            }
+            return tracked ? ofTracked(type) : ofJdk(type);
+        }
+        return TypeRules.find(type) == null ? ofApplication(type) : IGNORED;
+    }
+
+    private static PartLayout ofTracked(Class<?> type) {
+        for (Class<?> each : List.of(Collection.class, Map.class, Map.Entry.class)) {
+            if (each.isAssignableFrom(type)) {
+                Codec<?, ?> codec = Objects.requireNonNull(JdkCodecs.BY_INTERFACE.get(each.getName()));
+                return new PartLayout(Role.CONTAINER, List.of(codec));
+            }
+        }
+        return IGNORED;
+    }
+
+    private static PartLayout ofJdk(Class<?> type) {
+        if (Buffer.class.isAssignableFrom(type)) {
+            return new PartLayout(Role.BUFFER, List.of());
+        }
+        Codec<?, ?> codec = Objects.requireNonNull(TypeRules.find(type)).codec();
+        if (codec == null) {
+            return IGNORED;
+        }
+        if (type == Optional.class || JdkCodecs.BY_INTERFACE.containsValue(codec)) {
+            return new PartLayout(Role.CONTAINER, List.of(codec));
+        }
+        boolean wraps =
+                type == ConcurrentHashMap.KeySetView.class || WRAPPERS.stream().anyMatch(type.getName()::startsWith);
+        return new PartLayout(wraps ? Role.WRAPPER : Role.MUTABLE, List.of(codec));
+    }
+
+    private static PartLayout ofApplication(Class<?> type) {
+        boolean fixed = type.isRecord() || type.isHidden();
+        List<Field> fields = new ArrayList<>();
+        Class<?> each = GeneratedClasses.bean(type);
+        for (; !TypeRules.isJdk(each); each = each.getSuperclass()) {
+            OpenPackages.share(each);
+            for (Field field : each.getDeclaredFields()) {
+                if (CaptureLayouts.isState(field) && !(fixed && isValue(field.getType())) && field.trySetAccessible()) {
+                    fields.add(field);
+                }
+            }
+        }
+        List<Codec<?, ?>> codecs = new ArrayList<>(ofJdk(each).codecs());
+        if (!fields.isEmpty()) {
+            codecs.add(new ReflectedFields(fields));
+        }
+        Role mutable = Marked.class.isAssignableFrom(type) ? Role.WOVEN : Role.UNWOVEN;
+        return codecs.isEmpty() ? IGNORED : new PartLayout(fixed ? Role.HOLDER : mutable, List.copyOf(codecs));
+    }
+
+    private static boolean isValue(Class<?> type) {
+        return type.isEnum() || CapturableTypes.verdict(type.getName()).kind() == CapturableTypes.Kind.SHARED;
+    }
+}

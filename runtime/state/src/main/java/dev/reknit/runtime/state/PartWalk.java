@@ -1,0 +1,162 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.state.StateParts.Membership;
+import java.nio.Buffer;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap.KeySetView;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the mutable parts of locked durable objects that code can reach from an object. It stays out of other durable
+ * objects, and looks into an unwoven object only if that is a part or the starting point: a service may lead to the
+ * whole program. Runs while the log is {@linkplain UndoLog#pause paused}.
+ */
+final class PartWalk implements Codec.References {
+    private final List<StateParts> owners;
+    private final Depth depth;
+    private final Set<Object> covered;
+    private final Visitor visitor;
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
+
+    /** Objects that a part refers to. They go first, so that each is visited as a part if it is one. */
+    private final Deque<Object> parts = new ArrayDeque<>(4);
+
+    private final Deque<Object> others = new ArrayDeque<>(4);
+    private boolean inPart;
+    private boolean opaque;
+    private long work;
+
+    /** How far code may write. */
+    enum Depth {
+        /** To the object, or to the one that it is a view of. */
+        OBJECT,
+        /** Also to the objects that it refers to, up to woven ones and tracked collections. */
+        UNTRACKED,
+        /** To everything reachable. */
+        ALL
+    }
+
+    interface Visitor {
+        /** Takes a mutable object that is a part for certain, or may be one. */
+        void visit(Object object, PartLayout layout, boolean certain);
+    }
+
+    /** Prepares a walk that stops at the covered objects. */
+    PartWalk(List<StateParts> owners, Depth depth, Set<Object> covered, Visitor visitor) {
+        this.owners = owners;
+        this.depth = depth;
+        this.covered = covered;
+        this.visitor = visitor;
+    }
+
+    void from(@Nullable Object start, boolean isPart) {
+        inPart = isPart;
+        add(start);
+        while (!parts.isEmpty() || !others.isEmpty()) {
+            inPart = !parts.isEmpty();
+            Object next = (inPart ? parts : others).remove();
+            if (!covered.contains(next) && !isExcluded(next) && seen.add(next)) {
+                visit(next, next == start);
+            }
+        }
+    }
+
+    /** How many references it has followed. */
+    long work() {
+        return work;
+    }
+
+    Set<Object> seen() {
+        return seen;
+    }
+
+    /** Whether it has met a view that hides its source, which may be any part. */
+    boolean isOpaque() {
+        return opaque;
+    }
+
+    private boolean isExcluded(Object object) {
+        if (!(object instanceof Marked marked)) {
+            return false;
+        }
+        if (depth == Depth.UNTRACKED) {
+            return true;
+        }
+        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
+        if (lock != null && lock.listener() != null) {
+            return !lock.isHeldByCurrentThread();
+        }
+        return !inPart && StateParts.membership(owners, object) != Membership.PART && Keeper.of(marked) != null;
+    }
+
+    private void visit(Object object, boolean isStart) {
+        PartLayout layout = PartLayout.of(object);
+        switch (layout.role()) {
+            case IGNORED -> {}
+            case CURSOR -> opaque |= depth == Depth.ALL;
+            case BUFFER -> visitBuffer((Buffer) object);
+            case CONTAINER, HOLDER -> follow(object, layout);
+            case MUTABLE, WRAPPER, WOVEN, UNWOVEN -> {
+                Membership membership = inPart ? Membership.PART : StateParts.membership(owners, object);
+                inPart = membership == Membership.PART;
+                boolean isService = !inPart && layout.role() == PartLayout.Role.UNWOVEN;
+                if (!isService && membership != Membership.OUTSIDE) {
+                    visitor.visit(object, layout, inPart);
+                }
+                if (layout.role() == PartLayout.Role.WRAPPER && (!inPart || object instanceof KeySetView)) {
+                    owners.get(0).wrappedBy(object).forEach(this::add);
+                } else if (inPart || (depth == Depth.ALL && (isStart || !isService))) {
+                    follow(object, layout);
+                }
+            }
+        }
+    }
+
+    private void visitBuffer(Buffer buffer) {
+        if (buffer.hasArray()) {
+            add(buffer.array());
+        } else {
+            opaque |= !buffer.isDirect() && !buffer.isReadOnly();
+        }
+    }
+
+    private void follow(Object object, PartLayout layout) {
+        if (depth != Depth.OBJECT
+                && (object instanceof Object[] || !object.getClass().isArray())) {
+            for (Codec<?, ?> each : layout.codecs()) {
+                Saved<?, ?> contents = Touch.read(each, object, inPart);
+                if (contents != null) {
+                    contents.references(this);
+                }
+            }
+        }
+    }
+
+    private void add(@Nullable Object object) {
+        work++;
+        if (object != null && PartLayout.of(object).role() != PartLayout.Role.IGNORED) {
+            (inPart ? parts : others).add(object);
+        }
+    }
+
+    @Override
+    public void field(@Nullable Object target, String name) {
+        add(target);
+    }
+
+    @Override
+    public void element(@Nullable Object target, int index) {
+        add(target);
+    }
+
+    @Override
+    public void entry(@Nullable Object key, @Nullable Object value) {
+        add(key);
+        add(value);
+    }
+}

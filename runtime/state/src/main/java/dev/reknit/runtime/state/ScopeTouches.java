@@ -1,0 +1,177 @@
+package dev.reknit.runtime.state;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The {@linkplain Touches touches} of one scope: one for each object, in the order of their positions in the log. */
+final class ScopeTouches {
+    private final UndoLog log;
+    private final List<Touch> all = new ArrayList<>(4);
+    private final Map<Object, Touch> byObject = new IdentityHashMap<>(4);
+
+    /** Those that have {@linkplain Touch#recent recent} contents. */
+    private final List<Touch> recent = new ArrayList<>(4);
+
+    /** The objects seen by a walk over the whole states of so many owners. Later walks stop at them. */
+    private Set<Object> covered = Set.of();
+
+    private int coveredOwners;
+    private long work;
+
+    ScopeTouches(UndoLog log) {
+        this.log = log;
+    }
+
+    List<Touch> all() {
+        return all;
+    }
+
+    /** Whether an object needs no further copy. */
+    boolean has(Object object) {
+        Touch touch = byObject.get(object);
+        return touch != null && touch.recent != null;
+    }
+
+    /** Copies an object unless that is done; returns whether it did. */
+    boolean add(Object object, PartLayout layout, boolean certain) {
+        Touch touch = byObject.get(object);
+        if (touch == null) {
+            touch = new Touch(object, layout, certain, log.mark());
+            append(touch);
+            return watch(touch, touch.before);
+        }
+        touch.certain |= certain;
+        return touch.recent == null && watch(touch, touch.now());
+    }
+
+    private void append(Touch touch) {
+        all.add(touch);
+        byObject.put(touch.object, touch);
+    }
+
+    private boolean watch(Touch touch, List<Saved<?, ?>> contents) {
+        touch.recent = contents;
+        return recent.add(touch);
+    }
+
+    Set<Object> covered(int owners) {
+        return owners == coveredOwners ? covered : Set.of();
+    }
+
+    void cover(Set<Object> seen, int owners) {
+        covered = seen;
+        coveredOwners = owners;
+    }
+
+    /** Adds to the work of the walks so far, and returns the sum. */
+    long spend(long more) {
+        work += more;
+        return work;
+    }
+
+    /** Reports the changes since the last journaled call, before the next one. */
+    void reportRecent() {
+        for (Touch each : recent) {
+            if (each.recent != null && Touch.differs(each.recent)) {
+                TouchUndo.append(each, log);
+            }
+            each.recent = null;
+        }
+        recent.clear();
+        covered = Set.of();
+        work = 0;
+    }
+
+    boolean hasChangedCollection() {
+        UndoLog paused = UndoLog.pause();
+        try {
+            for (Touch each : all) {
+                if (each.certain && isCollection(each.object) && Touch.differs(each.before)) {
+                    return true;
+                }
+            }
+            return false;
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private static boolean isCollection(Object object) {
+        return object instanceof Collection || object instanceof Map || object instanceof BitSet;
+    }
+
+    /** Reports all changes. */
+    void report() {
+        for (Touch each : all) {
+            if (each.reported || Touch.differs(each.before)) {
+                TouchUndo.append(each, log);
+            }
+        }
+    }
+
+    /**
+     * Forgets the objects that have not changed, at the end of the scope. Other threads may change them once the lock
+     * is released, and the rollback of an enclosing scope must not undo that.
+     */
+    void retainReported() {
+        all.removeIf(each -> !each.reported);
+        all.forEach(each -> each.recent = null);
+    }
+
+    /** The log has shrunk: its next entries are newer than all touches. */
+    void limitPositions() {
+        for (int i = all.size() - 1; i >= 0 && all.get(i).position > log.mark(); i--) {
+            all.get(i).position = log.mark();
+        }
+    }
+
+    /** Takes over the touches of an inner scope, except where it has an older copy. */
+    void adopt(ScopeTouches inner) {
+        for (Touch each : inner.all) {
+            List<Saved<?, ?>> contents = each.recent;
+            Touch own = byObject.get(each.object);
+            if (own == null) {
+                own = each;
+                own.recent = null;
+                append(own);
+            }
+            own.certain |= each.certain;
+            own.reported |= each.reported;
+            if (own.recent == null && contents != null) {
+                watch(own, contents);
+            }
+        }
+    }
+
+    /**
+     * The touches that a rollback restores, the oldest first.
+     *
+     * <p>A failed call within a journaled one leaves its unlogged changes to that call: replay has to reach the state
+     * that was acknowledged, also by a release that could not roll them back. An object with an older entry is restored
+     * by that entry in any case.
+     */
+    List<Touch> toRestore(int from) {
+        List<Touch> restored = new ArrayList<>(all);
+        restored.removeIf(each -> !each.certain);
+        if (log.touches().isInJournaledCall()) {
+            Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
+            restored.removeIf(each -> oldest.getOrDefault(each.object, Integer.MAX_VALUE) >= each.position);
+        }
+        return restored;
+    }
+
+    /** Prepares the touches for the enclosing scope after a rollback, which may have undone older changes, too. */
+    void rolledBack(List<Touch> restored) {
+        for (Touch each : restored) {
+            each.before = each.now();
+            each.recent = each.before;
+            each.reported = false;
+        }
+        limitPositions();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.reknit.runtime.state;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which objects belong to the state of one durable object, so that a rollback leaves caches, metrics and
+ * services alone. Used with the object's lock held.
+ *
+ * <p>Checkpoints know all parts except the unmarked ones that journaled calls have added since. Only a search of the
+ * state distinguishes those from objects outside of it. It is put off until a rollback needs the answer, or until the
+ * copies of an object have cost as much as the search will.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public abstract class StateParts {
+    /** The fixed cost of a copy, in references visited by a search. */
+    private static final int COPY = 16;
+
+    /** By identity. */
+    private @Nullable Cache<Object, Candidate> candidates;
+
+    private long searchCost;
+    private boolean assumedOutside;
+
+    /** Whether an object belongs to a state; in the order of certainty that it does. */
+    enum Membership {
+        OUTSIDE,
+        UNKNOWN,
+        PART
+    }
+
+    private static final class Candidate {
+        private Membership membership = Membership.UNKNOWN;
+        private @Nullable Object firstCall;
+        private long spent;
+    }
+
+    /** Creates one that has not searched yet. */
+    protected StateParts() {}
+
+    /** The durable object; null if it was collected. */
+    protected abstract @Nullable Object root();
+
+    /** Whether an object is known to be a part without a search. */
+    protected abstract boolean isKnown(Object object);
+
+    /** Whether there may be other parts. */
+    protected abstract boolean mayHaveUnknown();
+
+    /** Whether this thread is in the body of a journaled call, also as a standby. */
+    protected abstract boolean isInJournaledCall();
+
+    /** The objects behind a wrapper of the JDK, such as a synchronized list. */
+    protected abstract List<Object> wrappedBy(Object wrapper);
+
+    /** An estimate of the number of parts. */
+    protected abstract long size();
+
+    /** The code at a place has caused so many objects and elements to be copied that the user should know. */
+    protected abstract void reportExpensive(String place, long size);
+
+    final Membership membership(Object object) {
+        if (isKnown(object)) {
+            return Membership.PART;
+        }
+        if (!mayHaveUnknown()) {
+            return Membership.OUTSIDE;
+        }
+        Candidate candidate = candidates == null ? null : candidates.getIfPresent(object);
+        assumedOutside |= candidate != null && candidate.membership == Membership.OUTSIDE;
+        return candidate == null ? Membership.UNKNOWN : candidate.membership;
+    }
+
+    /**
+     * Whether an object was not copied, since this was last asked, because an earlier search did not find it. It may
+     * have become a part after that search.
+     */
+    public final boolean takeAssumedOutside() {
+        boolean any = assumedOutside;
+        assumedOutside = false;
+        return any;
+    }
+
+    /** The estimated cost of a walk over the whole state. */
+    final long cost() {
+        return Math.max(size(), searchCost);
+    }
+
+    /** Accounts for the copy of an object of unknown membership; returns whether a search is due. */
+    final boolean charge(Object object, int size, Object call) {
+        Candidate candidate = candidate(object);
+        if (candidate.firstCall == null) {
+            candidate.firstCall = call;
+        }
+        candidate.spent += (long) COPY + size;
+        return candidate.firstCall != call && candidate.spent > cost();
+    }
+
+    /**
+     * Finds the unknown parts.
+     *
+     * @param removed objects that the running call may have removed from the state
+     * @param wanted are outside from now on if they are not found, unless they are new: the call may still add those
+     */
+    final void search(List<Object> removed, List<Object> wanted, Object call) {
+        PartWalk walk = new PartWalk(List.of(this), PartWalk.Depth.ALL, Set.of(), (part, layout, certain) -> {
+            if (!isKnown(part)) {
+                candidate(part).membership = Membership.PART;
+            }
+        });
+        walk.from(root(), true);
+        removed.stream().filter(this::isKnown).forEach(each -> walk.from(each, true));
+        searchCost = walk.work();
+        for (Object each : wanted) {
+            Candidate candidate = candidate(each);
+            if (candidate.membership == Membership.UNKNOWN
+                    && candidate.firstCall != null
+                    && candidate.firstCall != call) {
+                candidate.membership = Membership.OUTSIDE;
+            }
+        }
+    }
+
+    private Candidate candidate(Object object) {
+        if (candidates == null) {
+            candidates =
+                    Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+        }
+        return Objects.requireNonNull(candidates.get(object, any -> new Candidate()));
+    }
+
+    /** The membership in any of several states. */
+    static Membership membership(List<StateParts> owners, Object object) {
+        Membership best = Membership.OUTSIDE;
+        for (int i = 0; i < owners.size() && best != Membership.PART; i++) {
+            Membership each = owners.get(i).membership(object);
+            best = each.compareTo(best) > 0 ? each : best;
+        }
+        return best;
+    }
+}

@@ -1,0 +1,110 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.StateCaptureException;
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The copy of one object that a scope has {@linkplain Touches touched}. */
+final class Touch {
+    /** So many primitives are copied in the time that one reference takes. */
+    private static final int PRIMITIVES = 100;
+
+    final Object object;
+
+    /** The mark of the undo log when the copy was made. */
+    int position;
+
+    /** Whether the object is known to be a part of the state. */
+    boolean certain;
+
+    /** Whether a change was reported. A checkpoint may have it, so the old contents are a change, too. */
+    boolean reported;
+
+    /** The contents that a rollback restores. */
+    List<Saved<?, ?>> before;
+
+    /** The contents at the first touch since the last journaled call within the scope; null if there was none. */
+    @Nullable
+    List<Saved<?, ?>> recent;
+
+    Touch(Object object, PartLayout layout, boolean certain, int position) {
+        this.object = object;
+        this.certain = certain;
+        this.position = position;
+        before = new ArrayList<>(1);
+        for (Codec<?, ?> each : layout.codecs()) {
+            Saved<?, ?> contents = read(each, object, certain);
+            if (contents != null) {
+                before.add(contents);
+            }
+        }
+    }
+
+    /**
+     * Reads an object; null if that fails and it is no part, as with a cache that another thread is changing.
+     *
+     * @throws StateCaptureException if a part cannot be read
+     */
+    @SuppressWarnings("unchecked")
+    static <T, S> @Nullable Saved<T, S> read(Codec<T, S> codec, Object object, boolean isPart) {
+        try {
+            return new Saved<>(codec, (T) object, contents(codec, (T) object), new ObjectPath(null, object.getClass()));
+        } catch (Error fatal) {
+            throw fatal;
+        } catch (Throwable failure) {
+            if (isPart) {
+                throw new StateCaptureException(
+                        "A " + object.getClass().getName() + " in the state cannot be copied before other code gets it."
+                                + " If another thread changes it, do that in a method of its durable object",
+                        failure);
+            }
+            return null;
+        }
+    }
+
+    /** A synchronized map has to be locked while it is iterated. */
+    private static <T, S> S contents(Codec<T, S> codec, T object) throws Throwable {
+        if (object instanceof Hashtable
+                || (object instanceof Map && object.getClass().getName().startsWith("java.util.Collections$Sync"))) {
+            synchronized (object) {
+                return codec.read(object);
+            }
+        }
+        return codec.read(object);
+    }
+
+    /** The cost of copying an object, in references. */
+    static int size(Object object) {
+        if (object.getClass().isArray()) {
+            return Array.getLength(object) / (object instanceof Object[] ? 1 : PRIMITIVES);
+        }
+        if (!TypeRules.isJdk(object.getClass())) {
+            return 1;
+        }
+        if (object instanceof CharSequence text) {
+            return text.length() / PRIMITIVES;
+        }
+        return object instanceof Collection<?> all ? all.size() : object instanceof Map<?, ?> map ? map.size() : 1;
+    }
+
+    /** The present contents. */
+    List<Saved<?, ?>> now() {
+        List<Saved<?, ?>> now = new ArrayList<>(before);
+        now.replaceAll(Saved::anew);
+        return now;
+    }
+
+    static boolean differs(List<Saved<?, ?>> contents) {
+        for (int i = 0; i < contents.size(); i++) {
+            if (!contents.get(i).holds()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

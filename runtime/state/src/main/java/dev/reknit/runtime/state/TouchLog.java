@@ -1,0 +1,113 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.GeneratedClasses;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The barriers before calls that may change a part of a durable object without logging it; called by woven code. Each
+ * takes the thread's log, and does nothing if that is null. {@link Touches} describes the mechanism.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
+@SuppressWarnings("overloads") // Woven code selects by descriptor.
+public final class TouchLog {
+    /** The field that marks a class whose code has these barriers. */
+    private static final String MARKER = "reknit$touches";
+
+    private static final ClassValue<Boolean> HAS_BARRIERS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return hasMarker(type.isHidden() || type.isInterface() ? type.getNestHost() : type);
+            } catch (NoSuchFieldException | LinkageError unwoven) {
+                return false;
+            }
+        }
+    };
+
+    private TouchLog() {}
+
+    private static boolean hasMarker(Class<?> type) throws NoSuchFieldException {
+        Class<?> parent = GeneratedClasses.bean(type).getSuperclass();
+        return GeneratedClasses.bean(type).getDeclaredField(MARKER).isSynthetic()
+                && (parent == null || TypeRules.isJdk(parent) || hasMarker(parent));
+    }
+
+    /** The running code has just created an object, which therefore needs no copy. */
+    public static void created(Object object, @Nullable UndoLog log) {
+        if (log != null) {
+            log.touches().skip(Touches.storage(object));
+        }
+    }
+
+    /** The JDK may write to an object, but not to those that it refers to. */
+    public static void writing(@Nullable Object target, @Nullable UndoLog log) {
+        if (log != null && target != null && !(target instanceof TrackedCollection)) {
+            log.touches().touch(target, PartWalk.Depth.OBJECT);
+        }
+    }
+
+    /** A method outside of the JDK is about to be called on an object. */
+    public static void calling(@Nullable Object receiver, @Nullable UndoLog log) {
+        if (log != null && receiver != null && !HAS_BARRIERS.get(receiver.getClass())) {
+            log.touches().touch(receiver, PartWalk.Depth.UNTRACKED);
+        }
+    }
+
+    /**
+     * An object is about to be passed to code that may write to anything reachable from it.
+     *
+     * @param callee the receiver, or the class of a static method or constructor; null if the code has no barriers
+     */
+    public static void passing(@Nullable Object argument, @Nullable Object callee, @Nullable UndoLog log) {
+        if (log != null && argument != null && (callee == null || !hasBarriers(callee))) {
+            log.touches().touch(argument, PartWalk.Depth.ALL);
+        }
+    }
+
+    /** Whether the code of a class, or of an object's class, has these barriers. */
+    static boolean hasBarriers(Object callee) {
+        return HAS_BARRIERS.get(callee instanceof Class<?> type ? type : callee.getClass());
+    }
+
+    /** Wraps a function to which a collection or stream will pass its elements, unless it has barriers itself. */
+    public static <T> @Nullable Consumer<T> callback(@Nullable Consumer<T> code, @Nullable UndoLog log) {
+        return log == null || code == null || hasBarriers(code) ? code : each -> code.accept(passed(each));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T, U> @Nullable BiConsumer<T, U> callback(@Nullable BiConsumer<T, U> code, @Nullable UndoLog log) {
+        return log == null || code == null || hasBarriers(code)
+                ? code
+                : (first, second) -> code.accept(passed(first), passed(second));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T, R> @Nullable Function<T, R> callback(@Nullable Function<T, R> code, @Nullable UndoLog log) {
+        return log == null || code == null || hasBarriers(code) ? code : each -> code.apply(passed(each));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T> @Nullable UnaryOperator<T> callback(@Nullable UnaryOperator<T> code, @Nullable UndoLog log) {
+        return log == null || code == null || hasBarriers(code) ? code : each -> code.apply(passed(each));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T, U, R> @Nullable BiFunction<T, U, R> callback(
+            @Nullable BiFunction<T, U, R> code, @Nullable UndoLog log) {
+        return log == null || code == null || hasBarriers(code)
+                ? code
+                : (first, second) -> code.apply(passed(first), passed(second));
+    }
+
+    /** Looks the log up, since a stream may run later or on another thread. */
+    private static <T> T passed(T argument) {
+        passing(argument, null, UndoLog.current());
+        return argument;
+    }
+}

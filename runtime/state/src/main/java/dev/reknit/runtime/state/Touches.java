@@ -1,0 +1,248 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.state.PartLayout.Role;
+import dev.reknit.runtime.state.PartWalk.Depth;
+import dev.reknit.runtime.state.StateParts.Membership;
+import java.nio.Buffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the changes that one thread makes to durable objects through code without barriers: reflection, libraries, and
+ * the JDK's mutable classes when they are reached through an index or a view.
+ *
+ * <p><b>Idea.</b> Before such code gets an object, woven code <i>touches</i> it ({@link TouchLog}), which copies the
+ * parts that the code can reach. A commit compares the copies and appends an entry to the undo log for each part that
+ * differs. A rollback restores them in turn with the entries of the log.
+ *
+ * <p><b>The copies are not entries.</b> The hash of a journaled call is made of its entries, and their number decides
+ * which of them an inner scope drops. Kept {@linkplain ScopeTouches beside the log}, touches leave that hash as it is
+ * for classes woven without them.
+ *
+ * <p><b>Cost.</b> A touch costs the size of what is reachable. An object that is passed again is walked again, since
+ * it may refer to other parts by then. Once the walks of a scope have cost as much as the whole state, that is copied,
+ * and later walks stop at once.
+ */
+final class Touches {
+    /** So many references make a touch worth a warning. */
+    private static final int EXPENSIVE = 10_000;
+
+    private final UndoLog log;
+
+    /** The last objects that were created or copied in the epoch {@link #skippedIn}, as a ring. */
+    private final @Nullable Object[] skipped = new @Nullable Object[4];
+
+    private long skippedIn;
+    private int nextSkipped;
+
+    /** The locked durable objects, as of the last touch. */
+    private final List<StateParts> owners = new ArrayList<>(0);
+
+    private final Consumer<InstanceLock> addOwner = lock -> addOwner(lock.listener());
+
+    /** Identifies the outermost call; null until it has touched something. */
+    private @Nullable Object call;
+
+    /** How much the current touch has copied. */
+    private long copied;
+
+    Touches(UndoLog log) {
+        this.log = log;
+    }
+
+    /** An object needs no copy in the innermost scope. */
+    void skip(Object object) {
+        if (skippedIn != log.epoch()) {
+            Arrays.fill(skipped, null);
+            skippedIn = log.epoch();
+        }
+        skipped[nextSkipped++ & (skipped.length - 1)] = object;
+    }
+
+    private boolean isSkipped(Object object) {
+        for (Object each : skipped) {
+            if (each == object) {
+                return skippedIn == log.epoch();
+            }
+        }
+        return false;
+    }
+
+    /** The array of a buffer that shows it; else the object itself. */
+    static Object storage(Object object) {
+        return object instanceof Buffer buffer && buffer.hasArray() ? buffer.array() : object;
+    }
+
+    void touch(Object target, Depth depth) {
+        Object object = storage(target);
+        if (depth == Depth.OBJECT && isSkipped(object)) {
+            return;
+        }
+        Role role = PartLayout.of(object).role();
+        if (role == Role.IGNORED || (depth != Depth.ALL && (role == Role.CONTAINER || role == Role.CURSOR))) {
+            return;
+        }
+        LogScope scope = log.scope(log.depth() - 1);
+        if (depth == Depth.OBJECT && (isCopied(scope, object) || scope.hasTouched(object))) {
+            skip(object);
+        } else if (findOwners() && mayLeadToPart(object, role, depth)) {
+            UndoLog paused = UndoLog.pause();
+            try {
+                walk(scope, object, depth);
+            } finally {
+                UndoLog.resume(paused);
+            }
+        }
+    }
+
+    /** Spares calls on services and caches the walk. */
+    private boolean mayLeadToPart(Object object, Role role, Depth depth) {
+        if (depth == Depth.ALL || (role != Role.MUTABLE && role != Role.UNWOVEN)) {
+            return true;
+        }
+        Membership membership = StateParts.membership(owners, object);
+        return membership == Membership.PART || (membership == Membership.UNKNOWN && role == Role.MUTABLE);
+    }
+
+    /** Whether the log has a complete copy of an object. That of a woven one lacks the logged fields. */
+    private boolean isCopied(LogScope scope, Object object) {
+        if (object instanceof Marked || !scope.hasCopied(object)) {
+            return false;
+        }
+        log.interim().metAgain(object);
+        return true;
+    }
+
+    private void walk(LogScope scope, Object object, Depth depth) {
+        ScopeTouches touches = scope.touches();
+        Set<Object> covered = touches.covered(owners.size());
+        copied = 0;
+        PartWalk.Visitor copy = (part, layout, certain) -> {
+            if (!isCopied(scope, part) && touches.add(part, layout, certain)) {
+                copied += Touch.size(part);
+                if (!certain && (part == object || depth == Depth.OBJECT)) {
+                    charge(scope, part);
+                }
+            }
+        };
+        PartWalk walk = new PartWalk(owners, depth, covered, copy);
+        walk.from(object, false);
+        long work = walk.work();
+        if (covered.isEmpty()) {
+            if (depth == Depth.ALL && hasSeenOwners(walk)) {
+                touches.cover(walk.seen(), owners.size());
+            } else if (walk.isOpaque() || (depth == Depth.ALL && exceedsState(touches.spend(work) - work))) {
+                PartWalk whole = new PartWalk(owners, Depth.ALL, covered, copy);
+                owners.forEach(each -> whole.from(each.root(), true));
+                touches.cover(whole.seen(), owners.size());
+                work += whole.work();
+            }
+        }
+        if (Math.max(work, copied) >= EXPENSIVE) {
+            owners.get(0).reportExpensive(place(), Math.max(work, copied));
+        }
+    }
+
+    private boolean hasSeenOwners(PartWalk walk) {
+        for (StateParts each : owners) {
+            if (!walk.seen().contains(each.root())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean exceedsState(long work) {
+        return work > EXPENSIVE
+                && work > owners.stream().mapToLong(StateParts::cost).sum();
+    }
+
+    /** The application's frame that has called the barrier. */
+    private static String place() {
+        String runtime = Touches.class.getPackageName();
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(each -> !each.getClassName().startsWith(runtime)
+                                && !each.getClassName().startsWith("java."))
+                        .findFirst())
+                .map(each -> each.toStackTraceElement().toString().replace("reknit$scoped$", ""))
+                .orElse("an unknown place");
+    }
+
+    private void charge(LogScope scope, Object object) {
+        for (StateParts each : owners) {
+            if (each.membership(object) == Membership.UNKNOWN && each.charge(object, Touch.size(object), call())) {
+                each.search(new LoggedEntries(log).holders(scope.start()), List.of(object), call());
+            }
+        }
+    }
+
+    /** Before a rollback, finds out which of the changed objects of a scope are parts. */
+    void resolve(LogScope scope) {
+        List<Touch> open = new ArrayList<>(scope.touches().all());
+        open.removeIf(each -> each.certain || !each.reported);
+        if (open.isEmpty() || !findOwners()) {
+            return;
+        }
+        open.forEach(each -> each.certain = scope.hasCopied(each.object));
+        for (StateParts owner : owners) {
+            List<Object> unknown = open.stream()
+                    .filter(each -> !each.certain && owner.membership(each.object) == Membership.UNKNOWN)
+                    .map(each -> each.object)
+                    .toList();
+            if (!unknown.isEmpty()) {
+                owner.search(new LoggedEntries(log).holders(scope.start()), unknown, call());
+            }
+            open.forEach(each -> each.certain |= owner.membership(each.object) == Membership.PART);
+        }
+    }
+
+    boolean isInJournaledCall() {
+        return log.isInRepeatable()
+                || (log.depth() > 1 && findOwners() && owners.get(0).isInJournaledCall());
+    }
+
+    private Object call() {
+        if (call == null) {
+            call = new Object();
+        }
+        return call;
+    }
+
+    private boolean findOwners() {
+        owners.clear();
+        HeldLocks unit = log.unit();
+        if (unit != null) {
+            unit.forEachLock(addOwner);
+        }
+        for (int i = 0; i < log.depth(); i++) {
+            CommitListener listener = log.scope(i).listener();
+            if (listener != null && !owners.contains(listener.parts())) {
+                addOwner(listener);
+            }
+        }
+        return !owners.isEmpty();
+    }
+
+    private void addOwner(@Nullable CommitListener listener) {
+        StateParts parts = listener == null ? null : listener.parts();
+        if (parts != null) {
+            owners.add(parts);
+        }
+    }
+
+    /** A scope has ended. */
+    void closed() {
+        if (skippedIn != 0) {
+            Arrays.fill(skipped, null);
+            skippedIn = 0;
+        }
+        if (log.depth() == 0 && (call != null || !owners.isEmpty())) {
+            owners.clear();
+            call = null;
+        }
+    }
+}

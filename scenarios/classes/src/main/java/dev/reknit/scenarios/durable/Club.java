@@ -1,0 +1,244 @@
+package dev.reknit.scenarios.durable;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
+import dev.reknit.Journaled;
+import dev.reknit.OnDivergence;
+import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A state that is too large to be compared by each call, and is changed in ways that no write barrier sees. */
+@Checkpointed(onDivergence = OnDivergence.REFUSE)
+@SuppressWarnings({"JavaUtilDate", "UnnecessaryMethodReference"})
+final class Club {
+    private final List<Member> members = new ArrayList<>();
+    private final byte[] bytes = new byte[100_000];
+    private final String[] seats = {"free", "free"};
+    private String remembered = "";
+
+    private final transient ByteBuffer view = ByteBuffer.wrap(bytes);
+    private final transient IntBuffer numbers = view.asIntBuffer();
+    private final transient List<String> seatList = Arrays.asList(seats);
+    private final transient Map<Class<?>, Object> index = new HashMap<>();
+    private final transient BiConsumer<Object, String> byField = Mapper.BY_FIELD;
+    private final transient BiConsumer<Object, String> byHandle = Mapper.BY_HANDLE;
+    private final transient BiConsumer<Object, String> byPath = Mapper.BY_PATH;
+    private final transient BiConsumer<Object, String> byJackson = Mapper.BY_JACKSON;
+    private final transient Consumer<Object> rename = Mapper.RENAME;
+    private final transient Consumer<Stream<?>> renameAll = Mapper.RENAME_ALL;
+
+    @Ephemeral
+    final AtomicLong attempts = new AtomicLong();
+
+    @Ephemeral
+    final List<Change> attempted = new ArrayList<>();
+
+    enum Change {
+        FIELD,
+        VAR_HANDLE,
+        FINAL_FIELD,
+        NESTED,
+        WHOLE_STATE,
+        IN_LIST,
+        IN_RECORD,
+        JACKSON,
+        CALLBACK,
+        CALLBACK_OF_STREAM,
+        STREAM,
+        BOUND_REFERENCE,
+        AMONG_WOVEN_WRITES,
+        LINKED_LATER,
+        ATOMIC,
+        DATE,
+        BUILDER,
+        COLLECTION,
+        ITERATOR,
+        UTILITY,
+        UNBOUND_REFERENCE,
+        STORED_REFERENCE,
+        ARRAY_REFERENCE,
+        BUFFER,
+        BUFFER_SLICE,
+        TYPED_BUFFER,
+        STORED_TYPED_BUFFER,
+        ARRAY_AS_LIST
+    }
+
+    record Request(Member member) {}
+
+    static final class Address {
+        private String city = "Rome";
+    }
+
+    static final class Member {
+        private final String code;
+        private String name = "new";
+        private Address address = new Address();
+        private final AtomicLong visits = new AtomicLong();
+        private final Date seen = new Date(0);
+        private final StringBuilder notes = new StringBuilder();
+        private final List<String> tags = Stream.of("a", "b").collect(Collectors.toList());
+        private final int[] scores = {2, 1};
+
+        Member(int number) {
+            code = "m" + number;
+        }
+
+        @Override
+        public String toString() {
+            return code + name + address.city + visits + seen.getTime() + notes + tags + Arrays.toString(scores);
+        }
+    }
+
+    @Journaled
+    void admit(int count) {
+        for (int i = 0; i < count; i++) {
+            members.add(new Member(i));
+        }
+    }
+
+    @Journaled
+    void buildIndex() {
+        Member member = members.get(7);
+        index.put(AtomicLong.class, member.visits);
+        index.put(Date.class, member.seen);
+        index.put(StringBuilder.class, member.notes);
+        index.put(List.class, member.tags);
+        index.put(int[].class, member.scores);
+        index.put(Runnable.class, (Runnable) member.visits::incrementAndGet);
+    }
+
+    @Atomic
+    void atomic(Change change, boolean fails) {
+        make(change, fails);
+    }
+
+    @Journaled
+    void journaled(Change change, boolean fails) {
+        make(change, fails);
+    }
+
+    @Checkpointed
+    void checkpointed(Change change, boolean fails) {
+        make(change, fails);
+    }
+
+    @Atomic
+    void atomicAround(Change change, boolean innerFails, boolean fails) {
+        around(change, innerFails, fails);
+    }
+
+    @Journaled
+    void journaledAround(Change change, boolean innerFails, boolean fails) {
+        around(change, innerFails, fails);
+    }
+
+    /** Each journaled call depends on a change that the method has made before. */
+    @Checkpointed
+    void renameAndRemember(List<String> names) {
+        for (String each : names) {
+            byField.accept(members.get(7), each);
+            remember();
+        }
+    }
+
+    @Journaled
+    void remember() {
+        remembered += members.get(7).name;
+    }
+
+    Member member() {
+        return members.get(7);
+    }
+
+    private void around(Change change, boolean innerFails, boolean fails) {
+        try {
+            checkpointed(change, innerFails);
+        } catch (IllegalStateException refused) {
+            attempts.incrementAndGet();
+        }
+        failIf(fails);
+    }
+
+    private void make(Change change, boolean fails) {
+        attempts.incrementAndGet();
+        attempted.add(change);
+        Member member = members.get(7);
+        switch (change) {
+            case FIELD -> byField.accept(member, "mapped");
+            case VAR_HANDLE -> byHandle.accept(member, "mapped");
+            case FINAL_FIELD -> byPath.accept(member, "code");
+            case NESTED -> byPath.accept(member, "address/city");
+            case WHOLE_STATE -> byPath.accept(this, "members/7/address/city");
+            case IN_LIST -> byPath.accept(List.of(member), "0/name");
+            case IN_RECORD -> byPath.accept(new Request(member), "member/name");
+            case JACKSON ->
+                byJackson.accept(member, "{\"name\":\"json\",\"address\":{\"city\":\"Oslo\"},\"tags\":[\"c\"]}");
+            case CALLBACK -> members.forEach(rename);
+            case CALLBACK_OF_STREAM -> members.stream().skip(7).limit(1).forEach(rename);
+            case STREAM -> renameAll.accept(members.stream());
+            case BOUND_REFERENCE -> members.forEach(rename::accept);
+            case AMONG_WOVEN_WRITES -> {
+                member.name = "first";
+                byField.accept(member, "second");
+                byPath.accept(member, "address/city");
+                member.address.city += "!";
+            }
+            case LINKED_LATER -> {
+                byField.accept(member, "first");
+                member.address = members.get(8).address;
+                byPath.accept(member, "address/city");
+            }
+            case ATOMIC -> find(AtomicLong.class).incrementAndGet();
+            case DATE -> find(Date.class).setTime(5);
+            case BUILDER -> find(StringBuilder.class).append(1L).append("b");
+            case COLLECTION -> find(List.class).clear();
+            case ITERATOR -> {
+                Iterator<?> tags = find(List.class).iterator();
+                tags.next();
+                tags.remove();
+            }
+            case UTILITY -> Collections.reverse(find(List.class));
+            case UNBOUND_REFERENCE -> List.of(find(AtomicLong.class)).forEach(AtomicLong::incrementAndGet);
+            case STORED_REFERENCE -> find(Runnable.class).run();
+            case ARRAY_REFERENCE -> Collections.singleton(find(int[].class)).forEach(Arrays::sort);
+            case BUFFER -> view.put(0, (byte) 1);
+            case BUFFER_SLICE -> view.slice(8, 8).putLong(-1);
+            case TYPED_BUFFER -> view.asLongBuffer().put(3, 4);
+            case STORED_TYPED_BUFFER -> numbers.put(2, 3);
+            case ARRAY_AS_LIST -> seatList.set(1, "taken");
+        }
+        failIf(fails);
+    }
+
+    private static void failIf(boolean fails) {
+        if (fails) {
+            throw new IllegalStateException("refused");
+        }
+    }
+
+    private <T> T find(Class<T> type) {
+        return type.cast(Objects.requireNonNull(index.get(type)));
+    }
+
+    /** Checkpointed, so that it hands out no part: the next call would compare that in any case. */
+    @Checkpointed
+    String describe() {
+        return members.subList(6, 9) + remembered + Arrays.hashCode(bytes) + Arrays.toString(seats);
+    }
+}

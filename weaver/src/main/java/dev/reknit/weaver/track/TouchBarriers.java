@@ -1,0 +1,82 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.track.TouchRules.Barrier;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+
+/**
+ * Writes the barriers that {@link TouchRules} asks for. They have no branch, and need three slots of stack.
+ *
+ * @param log the local variable that has the log; negative if each barrier looks it up
+ */
+record TouchBarriers(MethodVisitor code, int log) {
+    private static final String OBJECT = "Ljava/lang/Object;";
+
+    /**
+     * Writes the barriers of a call whose operands are on the stack.
+     *
+     * @param free the first unused local variable
+     * @return how many local variables the code needs
+     */
+    int before(int opcode, String owner, String name, String descriptor, Barrier[] barriers, int free) {
+        Type[] arguments = Type.getArgumentTypes(descriptor);
+        int[] locals = new int[arguments.length];
+        int next = free;
+        for (int i = arguments.length - 1; i >= 0; i--) {
+            locals[i] = next;
+            code.visitVarInsn(arguments[i].getOpcode(Opcodes.ISTORE), next);
+            next += arguments[i].getSize();
+        }
+        touch(barriers[0]);
+        for (int i = 0; i < arguments.length; i++) {
+            if (barriers[i + 1] == Barrier.PASSING) {
+                if (opcode == Opcodes.INVOKESTATIC || name.equals("<init>")) {
+                    code.visitLdcInsn(Type.getObjectType(owner));
+                } else {
+                    code.visitInsn(Opcodes.DUP);
+                }
+                code.visitVarInsn(Opcodes.ALOAD, locals[i]);
+                code.visitInsn(Opcodes.SWAP);
+                call("passing", OBJECT + OBJECT, "V");
+            }
+        }
+        for (int i = 0; i < arguments.length; i++) {
+            code.visitVarInsn(arguments[i].getOpcode(Opcodes.ILOAD), locals[i]);
+            if (barriers[i + 1] == Barrier.CALLBACK) {
+                call("callback", arguments[i].getDescriptor(), arguments[i].getDescriptor());
+            } else {
+                touch(barriers[i + 1]);
+            }
+        }
+        return next;
+    }
+
+    /** The object on top of the stack is new. */
+    void created() {
+        code.visitInsn(Opcodes.DUP);
+        call("created", OBJECT, "V");
+    }
+
+    /** Writes a barrier that needs only the top of the stack. */
+    private void touch(Barrier barrier) {
+        if (barrier == Barrier.ESCAPING) {
+            code.visitInsn(Opcodes.DUP);
+            code.visitInsn(Opcodes.ACONST_NULL);
+            call("passing", OBJECT + OBJECT, "V");
+        } else if (barrier == Barrier.WRITING || barrier == Barrier.CALLING) {
+            code.visitInsn(Opcodes.DUP);
+            call(barrier == Barrier.WRITING ? "writing" : "calling", OBJECT, "V");
+        }
+    }
+
+    private void call(String name, String parameters, String result) {
+        if (log >= 0) {
+            code.visitVarInsn(Opcodes.ALOAD, log);
+        } else {
+            code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR, false);
+        }
+        String descriptor = "(" + parameters + Names.LOG_DESCRIPTOR + ")" + result;
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.TOUCH_LOG, name, descriptor, false);
+    }
+}

@@ -1,0 +1,262 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which operands of a call may be changed without a barrier, and so need one of {@code TouchLog}. */
+final class TouchRules {
+    private static final String ATOMIC = "Ldev/reknit/Atomic;";
+
+    /** Prefixes of classes that change none of their arguments: loggers, checks, language runtimes, and Reknit. */
+    private static final List<String> HARMLESS = words("""
+            [ org/slf4j/ org/apache/logging/ org/apache/log4j/ org/apache/commons/logging/ org/jboss/logging/
+            java/util/logging/ java/lang/System java/util/regex/ java/time/ java/util/concurrent/locks/
+            java/util/Comparator java/lang/CharSequence java/util/Objects java/nio/file/
+            kotlin/jvm/internal/ scala/runtime/ com/google/common/base/Preconditions org/springframework/util/Assert
+            dev/reknit/runtime/state/ dev/reknit/runtime/journal/Recorded
+            """);
+
+    private static final List<String> HARMLESS_CLASSES =
+            words("dev/reknit/runtime/durable/Outbox dev/reknit/runtime/durable/Checkpoints");
+
+    /** Prefixes of libraries that may change a collection that they are given, but not its elements. */
+    private static final List<String> COLLECTION_LIBRARIES = words("""
+            kotlin/collections/ kotlin/sequences/ kotlin/text/ kotlin/Tuples kotlin/Pair scala/collection/ scala/jdk/
+            scala/Predef scala/Option scala/Some scala/Tuple org/codehaus/groovy/runtime/ com/google/common/collect/
+            com/google/common/base/ com/google/common/cache/ com/github/benmanes/caffeine/
+            org/apache/commons/collections org/springframework/util/CollectionUtils
+            """);
+
+    /** Methods of any class that only read. */
+    private static final List<String> COMPARING = words("equals hashCode toString compareTo getClass");
+
+    /** Methods of the JDK's mutable classes that neither write nor return a view that can. */
+    private static final Set<String> READING = Set.copyOf(words("""
+            get getOrDefault getFirst getLast getKey getValue getTime getInt getLong getShort getChar getFloat getDouble
+            size isEmpty contains containsKey containsValue containsAll indexOf lastIndexOf peek peekFirst peekLast
+            element first last firstKey lastKey firstEntry lastEntry floor ceiling higher lower floorKey ceilingKey
+            higherKey lowerKey floorEntry ceilingEntry higherEntry lowerEntry stream parallelStream spliterator forEach
+            toArray clone length charAt substring intValue longValue doubleValue sum before after toInstant cardinality
+            nextSetBit position limit capacity remaining hasRemaining flip rewind order slice duplicate
+            """));
+
+    /** Endings of the names of the collection types in {@code java.util} and below. */
+    private static final List<String> COLLECTIONS =
+            words("Collection List Set Map Queue Deque Vector Stack Hashtable Entry KeySetView");
+
+    /** Prefixes of the other mutable types that can be state. */
+    private static final List<String> MUTABLE = words("""
+            java/util/concurrent/atomic/ java/util/Date java/util/Random java/util/random/ java/lang/StringBu
+            java/lang/Appendable
+            """);
+
+    /** Prefixes of types that hand elements to functions, and do not change them. */
+    private static final List<String> PIPES =
+            words("java/util/stream/ java/util/Optional java/util/Iterator java/util/ListIterator");
+
+    private static final List<String> CALLBACKS = words("""
+            java/util/function/Consumer java/util/function/BiConsumer java/util/function/Function
+            java/util/function/BiFunction java/util/function/UnaryOperator
+            """);
+
+    /** Methods of {@code Collections}, {@code Arrays} and queues that write to their first argument. */
+    private static final List<String> FILLING = words("""
+            sort parallelSort shuffle reverse swap rotate fill copy addAll replaceAll setAll drainTo
+            """);
+
+    private final ClassModel type;
+    private final TrackedNest nest;
+    private final ClassIndex index;
+    private final Escapes escapes;
+    private final boolean enabled;
+
+    /** The barrier of an operand. */
+    enum Barrier {
+        NONE,
+        WRITING,
+        CALLING,
+        /** To code that may have barriers, as its class shows at run time. */
+        PASSING,
+        /** To code that has none. */
+        ESCAPING,
+        CALLBACK
+    }
+
+    TouchRules(ClassModel type, TrackedNest nest, ClassIndex index, Escapes escapes) {
+        this.type = type;
+        this.nest = nest;
+        this.index = index;
+        this.escapes = escapes;
+        this.enabled = !nest.saved().isEmpty() || hasAtomicMethod();
+    }
+
+    private static List<String> words(String text) {
+        return List.of(text.replace('\n', ' ').trim().split(" ", -1));
+    }
+
+    private boolean hasAtomicMethod() {
+        for (String name : nest.members().keySet()) {
+            if (hasAtomicMethod(index.find(name).orElse(type))) {
+                return true;
+            }
+        }
+        return hasAtomicMethod(type);
+    }
+
+    private static boolean hasAtomicMethod(ClassModel member) {
+        for (MethodModel each : member.methods()) {
+            if (each.annotation(ATOMIC).isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the class gets these barriers: its nest has durable state or atomic methods. */
+    boolean isEnabled() {
+        return enabled;
+    }
+
+    /** The barriers of a call: that of the receiver, then one for each argument; null if it needs none. */
+    Barrier @Nullable [] of(int opcode, String owner, String name, String descriptor) {
+        if (!enabled
+                || COMPARING.contains(name)
+                || startsWithAny(owner, HARMLESS)
+                || HARMLESS_CLASSES.contains(owner)) {
+            return null;
+        }
+        Type[] arguments = Type.getArgumentTypes(descriptor);
+        Barrier[] barriers = new Barrier[arguments.length + 1];
+        Arrays.fill(barriers, Barrier.NONE);
+        if (owner.startsWith("java/") || owner.equals("sun/misc/Unsafe")) {
+            ofJdk(opcode, owner, name, arguments, barriers);
+        } else if (startsWithAny(owner, COLLECTION_LIBRARIES)) {
+            Arrays.fill(barriers, Barrier.WRITING);
+            barriers[0] = Barrier.CALLING;
+        } else if (!escapes.isLogged(opcode, owner, name, descriptor)) {
+            ofApplication(owner, name, descriptor, barriers);
+        }
+        if (opcode == Opcodes.INVOKESTATIC || name.equals("<init>")) {
+            barriers[0] = Barrier.NONE;
+        }
+        boolean any = barriers[0] != Barrier.NONE;
+        for (int i = 0; i < arguments.length; i++) {
+            if (arguments[i].getSort() < Type.ARRAY || Escapes.isValue(arguments[i])) {
+                barriers[i + 1] = Barrier.NONE;
+            }
+            any |= barriers[i + 1] != Barrier.NONE;
+        }
+        return any ? barriers : null;
+    }
+
+    private static void ofJdk(int opcode, String owner, String name, Type[] arguments, Barrier[] barriers) {
+        boolean isContainer = isCollection(owner) || isMutable(owner);
+        if (isFieldAccess(owner)) {
+            if (arguments.length > 0 && (!name.startsWith("get") || name.startsWith("getAnd"))) {
+                barriers[1] = Barrier.WRITING;
+            }
+        } else if (name.startsWith("invoke") || name.equals("bindTo")) {
+            Arrays.fill(barriers, 1, barriers.length, Barrier.ESCAPING);
+        } else if (opcode == Opcodes.INVOKEINTERFACE && !isContainer && !startsWithAny(owner, PIPES)) {
+            Arrays.fill(barriers, Barrier.PASSING);
+            barriers[0] = Barrier.CALLING;
+        } else {
+            barriers[0] = isContainer && !READING.contains(name) ? Barrier.WRITING : Barrier.NONE;
+            boolean isStatic = opcode == Opcodes.INVOKESTATIC;
+            boolean fills = FILLING.contains(name) && (isStatic || name.equals("drainTo"));
+            for (int i = 0; i < arguments.length; i++) {
+                String argument = arguments[i].getInternalName();
+                if ((i == 0 && fills) || (isMutable(argument) && !argument.equals("java/util/Date"))) {
+                    barriers[i + 1] = Barrier.WRITING;
+                } else if (!isStatic && CALLBACKS.contains(argument) && (isContainer || startsWithAny(owner, PIPES))) {
+                    barriers[i + 1] = Barrier.CALLBACK;
+                }
+            }
+        }
+    }
+
+    private void ofApplication(String owner, String name, String descriptor, Barrier[] barriers) {
+        ClassModel callee = owner.equals(type.name()) ? type : index.find(owner).orElse(null);
+        if (callee != null
+                && "java/lang/Record".equals(callee.superName())
+                && (name.equals("<init>")
+                        || (barriers.length == 1 && callee.field(name).isPresent()))) {
+            return;
+        }
+        if (callee != null && isForeignDefault(callee, name, descriptor)) {
+            Arrays.fill(barriers, Barrier.ESCAPING);
+        } else {
+            Arrays.fill(barriers, Barrier.PASSING);
+            barriers[0] = owner.equals(type.name()) || nest.marks(owner) ? Barrier.NONE : Barrier.CALLING;
+        }
+    }
+
+    /** A default method of another nest may lack barriers although the class of its receiver has them. */
+    private boolean isForeignDefault(ClassModel callee, String name, String descriptor) {
+        List<ClassModel> types = new ArrayList<>(index.withSuperclasses(callee));
+        Set<String> seen = new HashSet<>();
+        for (int i = 0; i < types.size(); i++) {
+            ClassModel each = types.get(i);
+            MethodModel method = each.method(name, descriptor).orElse(null);
+            if (method != null) {
+                return each.isInterface()
+                        && !method.isStatic()
+                        && !method.has(Opcodes.ACC_ABSTRACT)
+                        && !host(each).equals(host(type));
+            }
+            for (String face : each.interfaces()) {
+                ClassModel parent = !face.startsWith("java/") && seen.add(face)
+                        ? index.find(face).orElse(null)
+                        : null;
+                if (parent != null) {
+                    types.add(parent);
+                }
+            }
+        }
+        return false;
+    }
+
+    private static String host(ClassModel member) {
+        return Objects.requireNonNullElse(member.nest().host(), member.name());
+    }
+
+    private static boolean isFieldAccess(String owner) {
+        return owner.equals("java/lang/reflect/Field")
+                || owner.equals("java/lang/invoke/VarHandle")
+                || owner.equals("sun/misc/Unsafe")
+                || owner.endsWith("FieldUpdater");
+    }
+
+    private static boolean isCollection(String name) {
+        for (String each : COLLECTIONS) {
+            if (name.endsWith(each)) {
+                return name.startsWith("java/util/");
+            }
+        }
+        return name.equals("java/lang/Iterable");
+    }
+
+    /** Whether a type is one of the JDK's mutable ones, other than a collection. */
+    static boolean isMutable(String name) {
+        return startsWithAny(name, MUTABLE) || (name.startsWith("java/nio/") && name.endsWith("Buffer"));
+    }
+
+    private static boolean startsWithAny(String name, List<String> prefixes) {
+        for (String each : prefixes) {
+            if (name.startsWith(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
