@@ -30,7 +30,8 @@ class JarIT {
     Path folder;
 
     private static Shelf.Said reknit(Object... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(JAVA, "-jar", System.getProperty("reknit.jar")));
+        List<String> command = new ArrayList<>(List.of(JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(List.of("-jar", System.getProperty("reknit.jar")));
         for (Object each : arguments) {
             command.add(each.toString());
         }
