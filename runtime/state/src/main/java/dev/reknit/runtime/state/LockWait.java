@@ -172,7 +172,7 @@ final class LockWait {
         return hasMonitor
                 && LockOwner.of(owner.getId()).isAt(object)
                 && lock.owner() == owner
-                && UndoLog.hasChangedNothing(owner, lock);
+                && UndoLog.tryOvertake(owner, lock);
     }
 
     private boolean ownerAwaitsNotification(Thread owner) {

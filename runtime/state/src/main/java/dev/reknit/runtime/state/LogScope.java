@@ -279,10 +279,20 @@ final class LogScope extends Scope {
         return touches != null && touches.has(object);
     }
 
-    /** Whether this scope or one within it has touched a part. */
-    boolean hasTouchedParts() {
-        return (touches != null && touches.all().stream().anyMatch(each -> each.certain))
-                || (depth + 1 < log.depth() && log.scope(depth + 1).hasTouchedParts());
+    /**
+     * Discards the touches of this scope and those within it, unless a touched part has changed. Another call can then
+     * change the parts without being undone by a rollback of this one.
+     */
+    boolean discardUnchangedTouches() {
+        if (touches != null && (log.isBusy() || touches.hasChangedPart())) {
+            return false;
+        }
+        if (depth + 1 < log.depth() && !log.scope(depth + 1).discardUnchangedTouches()) {
+            return false;
+        }
+        touches = null;
+        log.touches().clearSkipped();
+        return true;
     }
 
     boolean hasChangedTouchedCollection() {

@@ -7,6 +7,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The {@linkplain Touches touches} of one scope: one for each object, in the order of their positions in the log. */
 final class ScopeTouches {
@@ -88,10 +89,18 @@ final class ScopeTouches {
     }
 
     boolean hasChangedCollection() {
+        return anyPart(each -> isCollection(each.object) && Touch.differs(each.before));
+    }
+
+    boolean hasChangedPart() {
+        return anyPart(each -> Touch.differs(each.before));
+    }
+
+    private boolean anyPart(Predicate<Touch> test) {
         UndoLog paused = UndoLog.pause();
         try {
             for (Touch each : all) {
-                if (each.certain && isCollection(each.object) && Touch.differs(each.before)) {
+                if (each.certain && test.test(each)) {
                     return true;
                 }
             }

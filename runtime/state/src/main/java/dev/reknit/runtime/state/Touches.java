@@ -57,10 +57,14 @@ final class Touches {
     /** An object needs no copy in the innermost scope. */
     void skip(Object object) {
         if (skippedIn != log.epoch()) {
-            Arrays.fill(skipped, null);
+            clearSkipped();
             skippedIn = log.epoch();
         }
         skipped[nextSkipped++ & (skipped.length - 1)] = object;
+    }
+
+    void clearSkipped() {
+        Arrays.fill(skipped, null);
     }
 
     private boolean isSkipped(Object object) {

@@ -537,13 +537,17 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Whether a thread has changed nothing since it began its call on an object, and the log has copies of nothing. To be asked only while the thread
-     * stands still.
+     * Prepares a thread's call on an object to be overtaken by another call. Returns false if it has changed or logged
+     * anything. The thread must be blocked on a monitor that the caller holds.
      */
-    static boolean hasChangedNothing(Thread thread, InstanceLock lock) {
+    static boolean tryOvertake(Thread thread, InstanceLock lock) {
         UndoLog log = ScopeSlot.of(thread);
         LogScope call = log == null ? null : log.outermostOn(lock);
-        return log != null && log.unit == null && call != null && call.start() == log.mark() && !call.hasTouchedParts();
+        return log != null
+                && log.unit == null
+                && call != null
+                && call.start() == log.mark()
+                && call.discardUnchangedTouches();
     }
 
     @Nullable
