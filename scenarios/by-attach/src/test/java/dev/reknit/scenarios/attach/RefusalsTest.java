@@ -63,7 +63,12 @@ class RefusalsTest {
                                 "methods.Monitors.shared(Script): @Retry",
                                 "policies.Timed.exclusive(Callable): @Timeout",
                                 "shape.Reflected.exclusive(): @Retry"),
-                        refusals(WHOLE, "durable.Transfers.move(Account,Account,long): @Atomic"),
+                        refusals(
+                                WHOLE,
+                                "durable.Clerk.rename(Club,boolean,boolean): @Atomic",
+                                "durable.Club.atomic(Club$Change,boolean): @Atomic",
+                                "durable.Club.atomicAround(Club$Change,boolean,boolean): @Atomic",
+                                "durable.Transfers.move(Account,Account,long): @Atomic"),
                         refusals(
                                 MEMBERS,
                                 "durable.Account: @Checkpointed",
@@ -71,6 +76,7 @@ class RefusalsTest {
                                 "durable.Audit: @Checkpointed",
                                 "durable.Board: @Checkpointed",
                                 "durable.Chances: @Checkpointed",
+                                "durable.Club: @Checkpointed",
                                 "durable.Customer: @Checkpointed",
                                 "durable.Kept: @Checkpointed",
                                 "durable.Manual: @Checkpointed",
