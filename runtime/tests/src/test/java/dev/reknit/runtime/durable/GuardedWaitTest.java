@@ -45,7 +45,9 @@ class GuardedWaitTest {
         try (World ignored = new World(disk)) {
             Board board = new Board();
             Checkpoints.checkpoint(board);
-            FutureTask<Void> call = new FutureTask<>(() -> board.awaitAndFail(jobs -> jobs.get(0).progress > 0));
+            // The negation is code of the JDK, which is not woven, so the call copies the jobs.
+            Predicate<List<Job>> ready = Predicate.not(jobs -> jobs.get(0).progress == 0);
+            FutureTask<Void> call = new FutureTask<>(() -> board.awaitAndFail(ready));
             Thread waiter = new Thread(call);
             waiter.start();
             try {
