@@ -591,7 +591,7 @@
         <profile>
             <id>release</id>
             <properties>
-                <release.repository>${maven.multiModuleProjectDirectory}/target/repository</release.repository>
+                <release.repository>${maven.multiModuleProjectDirectory}/release-repository</release.repository>
                 <altDeploymentRepository>release::file:${release.repository}</altDeploymentRepository>
             </properties>
             <build>
