@@ -110,7 +110,10 @@ public @interface Checkpointed {
     /** On a class: when an object gets its saved state. */
     Recover recover() default Recover.AUTO;
 
-    /** On a class: what to do when a journaled call did something else when it was made again. Default: tell, and go on. */
+    /** On a class: how {@link Journaled} calls are logged. */
+    JournalMode journal() default JournalMode.AUTO;
+
+    /** On a class that logs {@linkplain JournalMode#CALLS calls}: the action when a replayed call diverges. */
     OnDivergence onDivergence() default OnDivergence.TELL;
 
     /** As {@link #interval()}: sqrt(2 · cost · MTBF), by Young (CACM 1974), with Daly's correction (FGCS 2006). */

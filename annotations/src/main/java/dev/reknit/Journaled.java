@@ -34,6 +34,12 @@ public @interface Journaled {
     Durability durability() default Durability.SYNC;
 
     /**
+     * Whether the redo record also stores the arguments, for {@code reknit log}. Recovery does not use them. A class
+     * that logs {@linkplain JournalMode#CALLS calls} always stores them.
+     */
+    boolean arguments() default false;
+
+    /**
      * What the method is called in the log, so that it may be renamed. Default: its name. Overloads need different ones.
      */
     String name() default "";
