@@ -1,10 +1,15 @@
 /** Write-ahead logs and snapshots: the store SPI and the embedded store in a folder. */
+@SuppressWarnings("module") // The modules of the qualified export are built later.
 module dev.reknit.store {
     requires transitive dev.reknit.policies;
     requires static com.github.luben.zstd_jni;
     requires static org.jspecify;
 
     exports dev.reknit.runtime.store;
+    exports dev.reknit.runtime.store.internal to
+            dev.reknit.backup,
+            dev.reknit.durable,
+            dev.reknit.shipping;
 
     uses dev.reknit.runtime.store.FolderLocator;
     uses dev.reknit.runtime.store.KeyProvider;

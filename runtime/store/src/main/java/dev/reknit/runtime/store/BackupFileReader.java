@@ -59,6 +59,21 @@ public final class BackupFileReader implements AutoCloseable {
         return size;
     }
 
+    /** Returns the id of the key that the file is encrypted with; empty if it is not encrypted. */
+    public String keyId() {
+        return header.key();
+    }
+
+    /** Returns the version of the file format. */
+    public int version() {
+        return header.version();
+    }
+
+    /** Throws if the key of the file was not given. */
+    public void checkKey(@Nullable KeyProvider keys) {
+        FileCipher unused = new StoreEncryption(keys).cipher(header);
+    }
+
     /** The last record; good until the next is read. */
     public ByteBuffer last() throws IOException {
         long bytes = size - header.extent();

@@ -28,9 +28,14 @@ public final class Checksummed {
 
     /** The bytes of a document. */
     public static byte[] write(Content content) {
+        return write(VERSION, content);
+    }
+
+    /** Writes a document in a later version of its format, which earlier releases reject. */
+    public static byte[] write(int version, Content content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
+            out.writeByte(version);
             content.write(out);
             out.writeInt(0);
         } catch (IOException e) {
@@ -49,11 +54,16 @@ public final class Checksummed {
      * @throws IOException if it is damaged, or of a newer format
      */
     public static DataInputStream read(byte[] bytes, String what) throws IOException {
+        return read(bytes, VERSION, what);
+    }
+
+    /** Reads a document of any version up to {@code newest}. The version is its first byte. */
+    public static DataInputStream read(byte[] bytes, int newest, String what) throws IOException {
         int end = bytes.length - Integer.BYTES;
         if (end < 1 || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes)) {
             throw new IOException(what + " is damaged");
         }
-        if (bytes[0] != VERSION) {
+        if (bytes[0] < VERSION || bytes[0] > newest) {
             throw new IOException(what + " is written in version " + bytes[0] + " of the format; use a newer Reknit");
         }
         return new DataInputStream(new ByteArrayInputStream(bytes, 1, end - 1));

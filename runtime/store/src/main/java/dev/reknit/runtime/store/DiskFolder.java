@@ -70,6 +70,7 @@ public final class DiskFolder implements Folder {
             create(parent);
         }
         Files.createDirectory(path, OWNERS_FOLDER);
+        FileOwners.handOver(path);
         if (parent != null) {
             sync(parent);
         }
@@ -108,7 +109,20 @@ public final class DiskFolder implements Folder {
     }
 
     static FileChannel openOwners(Path file, OpenOption... options) throws IOException {
-        return FileChannel.open(file, Set.of(options), OWNERS_FILE);
+        Set<OpenOption> all = Set.of(options);
+        boolean isNew = all.contains(StandardOpenOption.CREATE_NEW)
+                || (all.contains(StandardOpenOption.CREATE) && Files.notExists(file));
+        FileChannel channel = FileChannel.open(file, all, OWNERS_FILE);
+        try {
+            if (isNew) {
+                FileOwners.handOver(file);
+            }
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            Files.deleteIfExists(file);
+            throw e;
+        }
     }
 
     @Override

@@ -86,11 +86,17 @@ final class SnapshotFile {
      * @return what it is, or what is wrong with it as far as it was read; some records may have been read by then
      */
     static Read read(Folder folder, long number, Extent extent, Reading reading) throws IOException {
-        String name = Segments.name(number, Snapshot.SUFFIX);
+        return read(folder, FileHeader.Kind.SNAPSHOT, number, extent, reading);
+    }
+
+    /** Reads any file that is written like a snapshot. */
+    static Read read(Folder folder, FileHeader.Kind kind, long number, Extent extent, Reading reading)
+            throws IOException {
+        String name = Segments.name(number, kind.suffix);
         try (DataFile file = folder.open(name)) {
-            FileHeader header = FileHeader.read(file, FileHeader.Kind.SNAPSHOT, number);
+            FileHeader header = FileHeader.read(file, kind, number);
             if (header == null) {
-                String flaw = "" + FileHeader.flaw(file, FileHeader.Kind.SNAPSHOT, number);
+                String flaw = "" + FileHeader.flaw(file, kind, number);
                 return new Read(null, Flaw.damaged(name, 0, flaw));
             }
             long size = file.size();

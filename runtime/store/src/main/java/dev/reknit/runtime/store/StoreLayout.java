@@ -1,0 +1,121 @@
+package dev.reknit.runtime.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The kinds of file in the folder of a store. Backups, shipping and the command line ask this class, so a new kind is
+ * added here, and to the enumeration in {@link StoreFiles#read}.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class StoreLayout {
+    /** The lock file. A process loses its lock by reading it. */
+    public static final String LOCK = FolderLock.NAME;
+
+    /** The file with the store's right to ship to its site. */
+    public static final String TICKET = "shipping";
+
+    /** The file with the id of the repository that scheduled backups go to. */
+    public static final String REPOSITORY = "backup-repository";
+
+    /** The folder that a file system keeps at its root, and that does not make a volume used. */
+    public static final String LOST_AND_FOUND = "lost+found";
+
+    private static final Pattern NUMBERED = Pattern.compile("(00\\d{18})(\\.[a-z]+)");
+    private static final Set<String> LOCAL = Set.of(LOCK, TICKET, REPOSITORY, FolderStore.STANDBY);
+    private static final Set<String> TEMPORARY = Set.of("segment", "next", "snapshot", "restore", "mended");
+    private static final String TMP = ".tmp";
+    private static final ByteBuffer MAGIC =
+            StandardCharsets.US_ASCII.encode("RKNIT").asReadOnlyBuffer();
+
+    private StoreLayout() {}
+
+    /** Returns whether a file holds data, and so belongs into every copy of the store. */
+    public static boolean isData(String name) {
+        return isSegment(name) || kind(name) == FileHeader.Kind.SNAPSHOT;
+    }
+
+    /** Returns whether a file is a part of the log. All other data files are immutable. */
+    public static boolean isSegment(String name) {
+        return kind(name) == FileHeader.Kind.SEGMENT;
+    }
+
+    /** Returns whether a file belongs to the store: its data, and the bookkeeping that copies leave out. */
+    public static boolean isOwn(String name) {
+        boolean isTemporary = name.endsWith(TMP);
+        String base = isTemporary ? name.substring(0, name.length() - TMP.length()) : name;
+        return isData(base) || LOCAL.contains(base) || (isTemporary && TEMPORARY.contains(base));
+    }
+
+    /** Returns whether a folder holds a store. Names do not suffice: other programs number their logs alike. */
+    public static boolean isStore(Path path) throws IOException {
+        Folder folder = new ReadOnlyFolder(path);
+        for (String each : Files.isDirectory(path) ? folder.list() : List.<String>of()) {
+            if (isData(each) && (Files.isRegularFile(path.resolve(LOCK)) || hasMagic(folder, each))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasMagic(Folder folder, String name) throws IOException {
+        try (DataFile file = folder.open(name)) {
+            ByteBuffer start = ByteBuffer.allocate(MAGIC.remaining());
+            file.read(0, start);
+            return start.flip().equals(MAGIC);
+        } catch (NoSuchFileException deleted) {
+            return false;
+        }
+    }
+
+    /** Returns the random id of a store, which its copies share; 0 if no segment has a valid header. */
+    public static long id(Folder folder) throws IOException {
+        for (long each : new TreeSet<>(Segments.in(folder)).descendingSet()) {
+            try (DataFile file = folder.open(Segments.name(each))) {
+                FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, each);
+                if (header != null) {
+                    return header.id();
+                }
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Verifies every checksum of an immutable file of a store or a backup repository. Needs no keys.
+     *
+     * @return null if the file is intact, or of another kind
+     */
+    public static @Nullable Flaw verify(Folder folder, String name) throws IOException {
+        FileHeader.Kind kind = kind(name);
+        if (kind == null || kind == FileHeader.Kind.SEGMENT) {
+            return null;
+        }
+        long number = Long.parseLong(name.substring(0, name.indexOf('.')));
+        return SnapshotFile.read(folder, kind, number, SnapshotFile.Extent.ALL, Reading.NOTHING)
+                .flaw();
+    }
+
+    private static FileHeader.@Nullable Kind kind(String name) {
+        Matcher parts = NUMBERED.matcher(name);
+        if (parts.matches()) {
+            for (FileHeader.Kind each : FileHeader.Kind.values()) {
+                if (each.suffix.equals(parts.group(2))) {
+                    return each;
+                }
+            }
+        }
+        return null;
+    }
+}
