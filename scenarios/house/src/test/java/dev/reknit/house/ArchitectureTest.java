@@ -256,10 +256,11 @@ class ArchitectureTest {
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
         arrows.put("store", Set.of("", "config", "event", "lock"));
-        arrows.put("backup", Set.of("", "event", "store", "time"));
+        arrows.put("store.internal", Set.of("", "store"));
+        arrows.put("backup", Set.of("", "event", "store", "store.internal", "time"));
         arrows.put("encoding", Set.of("", "state", "state.collections"));
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));
-        arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "time"));
+        arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "store.internal", "time"));
         arrows.put("encoding.bytebuddy", Set.of("encoding"));
         arrows.put("journal", Set.of("", "encoding", "state", "store"));
         arrows.put("atomic", Set.of("", "event", "metrics", "state", "store", "time", "view"));
@@ -277,9 +278,11 @@ class ArchitectureTest {
                         "metrics",
                         "redundancy",
                         "reliability",
+                        "shipping",
                         "state",
                         "state.collections",
                         "store",
+                        "store.internal",
                         "time",
                         "view"));
         return arrows;

@@ -4,6 +4,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.shipping;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

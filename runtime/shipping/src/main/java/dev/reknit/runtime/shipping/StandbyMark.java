@@ -4,6 +4,7 @@ import dev.reknit.runtime.store.Checksummed;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 

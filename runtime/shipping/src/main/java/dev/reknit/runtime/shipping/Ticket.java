@@ -2,6 +2,7 @@ package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.Checksummed;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -29,7 +29,7 @@ record FolderHolder(String process, @Nullable String file) {
         return new FolderHolder("process " + process.pid() + " on " + host() + ", started " + started, file);
     }
 
-    private static String host() {
+    static String host() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {

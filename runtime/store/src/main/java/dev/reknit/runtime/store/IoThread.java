@@ -97,7 +97,7 @@ public final class IoThread extends Thread {
     }
 
     /** Runs tasks on threads of this kind, each at once. */
-    static Executor executor() {
+    public static Executor executor() {
         return SPARE;
     }
 
@@ -110,7 +110,7 @@ public final class IoThread extends Thread {
     }
 
     /** Has something done on a thread of this kind. */
-    static <T> FutureTask<T> begin(Task<T> task) {
+    public static <T> FutureTask<T> begin(Task<T> task) {
         FutureTask<T> future = new FutureTask<>(task::run);
         SPARE.execute(future);
         return future;
@@ -125,7 +125,7 @@ public final class IoThread extends Thread {
     }
 
     /** Waits for what was begun, through interrupts, which are kept for the caller. */
-    static <T> T await(FutureTask<T> future) throws IOException {
+    public static <T> T await(FutureTask<T> future) throws IOException {
         boolean interrupted = false;
         try {
             while (true) {

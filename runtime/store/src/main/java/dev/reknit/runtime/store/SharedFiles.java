@@ -77,4 +77,9 @@ public final class SharedFiles {
     public static String thisProcess() {
         return FolderHolder.ofThisProcess(null).process();
     }
+
+    /** Returns the name of this machine. */
+    public static String thisHost() {
+        return FolderHolder.host();
+    }
 }

@@ -16,6 +16,13 @@ public interface StoreDecorator {
     default void validate(StoreSettings settings) {}
 
     /**
+     * Fills the place of a configured store, after {@link #validate} and before the store is opened.
+     *
+     * @throws StoreException if the store must not be opened
+     */
+    default void prepare(StoreSettings settings, Environment environment) {}
+
+    /**
      * Takes up a store that was opened, before anything is written to it.
      *
      * @return the store itself if nothing is configured; otherwise one that closes it with itself

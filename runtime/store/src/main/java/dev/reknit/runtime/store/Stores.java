@@ -244,6 +244,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                     StoreCode.STORE_URL_IGNORED.at("store " + name, name, "reknit.store." + name + ".type"));
         }
         decorators(settings).forEach(each -> each.validate(settings));
+        decorators(settings).forEach(each -> each.prepare(settings, environment));
         try {
             return new NamedStore(name, decorated(provider.open(settings), settings), onFailure, environment);
         } catch (StoreLockedException | StoreCorruptException neverInMemory) {

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.shipping;
+package dev.reknit.runtime.store.internal;
 
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
@@ -8,21 +8,25 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /** Files in the folder of a store that are read and replaced as a whole. */
-final class SmallFiles {
-    static final String UNFINISHED = ".tmp";
+public final class SmallFiles {
+    /** The suffix of a file that is being written. */
+    public static final String UNFINISHED = ".tmp";
 
     private SmallFiles() {}
 
-    static byte @Nullable [] read(Folder folder, String name) throws IOException {
+    /** Returns the content of a file, or null if it does not exist. */
+    public static byte @Nullable [] read(Folder folder, String name) throws IOException {
         try (DataFile file = folder.open(name)) {
-            return Extent.read(file, 0, Math.toIntExact(file.size()));
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            file.read(0, bytes);
+            return bytes.array();
         } catch (NoSuchFileException none) {
             return null;
         }
     }
 
     /** After a crash the file has the old bytes or the new ones. */
-    static void replace(Folder folder, String name, byte[] bytes) throws IOException {
+    public static void replace(Folder folder, String name, byte[] bytes) throws IOException {
         if (folder.list().contains(name + UNFINISHED)) {
             folder.delete(name + UNFINISHED);
         }

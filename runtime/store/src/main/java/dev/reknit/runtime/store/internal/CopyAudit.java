@@ -1,0 +1,40 @@
+package dev.reknit.runtime.store.internal;
+
+import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds losses that checksums cannot show, because a whole file is missing. That takes knowledge of durable objects and
+ * of backups, so the module above both provides it.
+ */
+public interface CopyAudit {
+    /** Returns the audits on the class path; there is none without {@code reknit-durable}. */
+    static List<CopyAudit> all() {
+        return Parts.of(CopyAudit.class);
+    }
+
+    /**
+     * Returns the files that the log of a store refers to and that are absent. Reads the log and the head of each
+     * checkpoint.
+     *
+     * @param store must not change meanwhile
+     * @throws StoreException if it cannot be read, or a key is missing
+     */
+    List<Flaw> missingFiles(Folder store, @Nullable KeyProvider keys);
+
+    /** Checks that every backup of a repository has all its chunks, without reading them. */
+    Repository repository(Folder repository, Folder store, @Nullable KeyProvider keys);
+
+    /**
+     * The state of a backup repository.
+     *
+     * @param newest the end of the store's newest complete backup; null if it has none
+     */
+    record Repository(List<String> damage, @Nullable Instant newest) {}
+}
