@@ -15,7 +15,7 @@ import net.bytebuddy.jar.asm.Type;
 final class CheckpointedCheck implements Check {
     /** The attributes that are about objects, and not about calls. */
     private static final List<String> OF_OBJECTS =
-            List.of("name", "store", "every", "interval", "intervalUnit", "keep", "recover", "onDivergence");
+            List.of("name", "store", "every", "interval", "intervalUnit", "keep", "recover", "journal", "onDivergence");
 
     @Override
     public void check(Subject subject, Problems problems) {

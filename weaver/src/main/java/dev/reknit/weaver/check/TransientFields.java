@@ -17,7 +17,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 
 /** Warns of transient fields in a durable state that a constructor sets: objects come back from a checkpoint without running one. */
 final class TransientFields {
-    private static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";
+    static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";
 
     private TransientFields() {}
 
@@ -68,7 +68,7 @@ final class TransientFields {
     }
 
     /** Not those that weaving has added. */
-    private static boolean isTransient(FieldModel field) {
+    static boolean isTransient(FieldModel field) {
         return !field.isStatic()
                 && (field.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_TRANSIENT;
     }

@@ -42,7 +42,7 @@ public final class LoadedRefusals {
             problems.add(refusal(plan, each.field().name(), "Redundant", reason));
         }
         List<ClassPlan.RefusedMethod> refused = inUse ? List.of() : plan.refused();
-        return new ClassPlan(plan.type(), methods, List.of(), problems, plan.rules(), null, refused, null);
+        return new ClassPlan(plan.type(), methods, List.of(), problems, plan.rules(), null, refused, null, null);
     }
 
     private static Optional<String> reason(ClassPlan plan, MethodPlan method) {

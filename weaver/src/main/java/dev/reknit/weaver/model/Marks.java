@@ -20,6 +20,15 @@ public final class Marks {
     /** The constant of a durable class with the names of the classes that its state may have objects of, separated by commas. */
     public static final String CLASSES = PREFIX + "classes";
 
+    /** The constant that marks a durable class whose journaled calls write redo records. */
+    public static final String EFFECTS = PREFIX + "effects";
+
+    /** The constant of a saveable class that describes its fields. */
+    public static final String STATE = PREFIX + "state";
+
+    /** The constant that marks a class whose code reports the objects that it passes to unwoven code. */
+    public static final String TOUCHES = PREFIX + "touches";
+
     /** The constant of a tracked class with the names of the fields of its state that are copied, separated by commas. */
     public static final String COPIED = PREFIX + "copied";
 

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.rewrite;
 
+import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -351,6 +352,10 @@ public final class ClassRewriter extends ClassVisitor {
         }
         if (durable != null) {
             addField(access, Marks.CLASSES, "Ljava/lang/String;", durable.member());
+            JournalChoice journal = plan.journal();
+            if (journal != null && journal.logsEffects()) {
+                addField(access, Marks.EFFECTS, "Z", 1);
+            }
         }
         if (plan.replicas() != null) {
             int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param durable what says that its objects outlive the process; null if nothing does
  * @param refused the methods that throw when they are called, since what they change would not be saved though an annotation says so
  * @param replicas what says that its objects have replicas; null if nothing does
+ * @param journal the journal mode; null if the class is not durable
  */
 public record ClassPlan(
         ClassModel type,
@@ -29,7 +31,8 @@ public record ClassPlan(
         Set<String> rules,
         @Nullable Applied durable,
         List<RefusedMethod> refused,
-        @Nullable Applied replicas) {
+        @Nullable Applied replicas,
+        @Nullable JournalChoice journal) {
     /** The plan of a class whose objects end with the process. */
     public ClassPlan(
             ClassModel type,
@@ -37,7 +40,7 @@ public record ClassPlan(
             List<FieldPlan> fields,
             List<Problem> problems,
             Set<String> rules) {
-        this(type, methods, fields, problems, rules, null, List.of(), null);
+        this(type, methods, fields, problems, rules, null, List.of(), null, null);
     }
 
     /** The plan of a class of which no method throws. */
@@ -48,7 +51,7 @@ public record ClassPlan(
             List<Problem> problems,
             Set<String> rules,
             @Nullable Applied durable) {
-        this(type, methods, fields, problems, rules, durable, List.of(), null);
+        this(type, methods, fields, problems, rules, durable, List.of(), null, null);
     }
 
     /**
@@ -90,6 +93,6 @@ public record ClassPlan(
     public ClassPlan withoutReplicas(List<Problem> errors) {
         List<Problem> all = new ArrayList<>(problems);
         all.addAll(errors);
-        return new ClassPlan(type, methods, fields, all, rules, durable, refused, null);
+        return new ClassPlan(type, methods, fields, all, rules, durable, refused, null, journal);
     }
 }

@@ -47,7 +47,7 @@ public final class Durability {
                 methods.add(new MethodPlan(each.method(), rest));
             }
         }
-        return new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), null, refused, null);
+        return new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), null, refused, null, null);
     }
 
     /**

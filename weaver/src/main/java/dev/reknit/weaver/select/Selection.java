@@ -7,6 +7,7 @@ import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Checks;
 import dev.reknit.weaver.check.DeferredWork;
+import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.ReadOnceTypes;
@@ -52,6 +53,7 @@ public final class Selection {
     private final List<Problem> problems = new ArrayList<>();
     private @Nullable Applied durable;
     private @Nullable Applied replicas;
+    private @Nullable JournalChoice journal;
 
     /** What the class says of the state in each of its calls; null if nothing. */
     private @Nullable Applied checkpointed;
@@ -86,7 +88,7 @@ public final class Selection {
     }
 
     private ClassPlan plan() {
-        return new ClassPlan(type, methods, fields, List.copyOf(problems), places, durable, refused, replicas);
+        return new ClassPlan(type, methods, fields, List.copyOf(problems), places, durable, refused, replicas, journal);
     }
 
     /** What a container made may bear copies of annotations; what only looks so deserves to be told. */
@@ -133,11 +135,23 @@ public final class Selection {
                             + ", of which no call is checkpointed, so that nobody notices what it changes; annotate the class"
                             + " that it comes from, or override it");
         }
+        JournalChoice choice = found.hasErrors() ? null : JournalChoice.of(subject, journaledMethods(), found);
         problems.addAll(found.all());
         if (!found.hasErrors()) {
+            journal = choice;
             durable = whole;
             checkpointed = Durability.ofMethods(whole);
         }
+    }
+
+    private List<MethodModel> journaledMethods() {
+        List<MethodModel> journaled = new ArrayList<>();
+        for (MethodModel each : type.methods()) {
+            if (isDeclared(each) && new MethodPlan(each, applied(each, new Problems())).isJournaled()) {
+                journaled.add(each);
+            }
+        }
+        return journaled;
     }
 
     private void lookAtReplicas() {
@@ -163,13 +177,17 @@ public final class Selection {
         }
     }
 
-    private void look(MethodModel method) {
-        // Compilers copy annotations onto bridges and forwarders: guarding both would multiply the policies.
+    /** Compilers copy annotations onto bridges and forwarders: guarding both would multiply the policies. */
+    private boolean isDeclared(MethodModel method) {
         boolean isBody = type.isWoven() && method.name().startsWith(Marks.PREFIX);
-        if (method.isInitializer()
-                || (method.access() & GENERATED) != 0
-                || isBody
-                || Forwarders.contain(type, method)) {
+        return !method.isInitializer()
+                && (method.access() & GENERATED) == 0
+                && !isBody
+                && !Forwarders.contain(type, method);
+    }
+
+    private void look(MethodModel method) {
+        if (!isDeclared(method)) {
             return;
         }
         Problems found = new Problems();

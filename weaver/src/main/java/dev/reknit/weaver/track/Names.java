@@ -41,7 +41,6 @@ final class Names {
     static final String UNDO = Marks.PREFIX + "undo";
     static final String REACH = Marks.PREFIX + "reach";
     static final String TOUCH = Marks.PREFIX + "touch";
-    static final String TOUCHES = Marks.PREFIX + "touches";
     static final String REFERENCE = Marks.PREFIX + "reference$";
     static final String MARK = Marks.PREFIX + "mark";
     static final String BORN = Marks.PREFIX + "born";
@@ -57,7 +56,6 @@ final class Names {
     static final String ORDER = Type.getInternalName(IterationOrder.class);
     static final String FORMER_NAMES = Type.getDescriptor(FormerNames.class);
     static final String REFLECTS = Marks.PREFIX + "reflects";
-    static final String STATE = Marks.PREFIX + "state";
     static final String SAVE_FINAL = Marks.PREFIX + "saveFinal";
     static final String LOAD = Marks.PREFIX + "load";
     static final String REFILL = Marks.PREFIX + "refill";

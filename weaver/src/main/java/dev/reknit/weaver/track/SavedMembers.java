@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.rewrite.Encoded;
 import dev.reknit.weaver.rewrite.Limits;
 import java.util.List;
@@ -61,7 +62,7 @@ final class SavedMembers {
             former(lines, each.annotations());
         }
         Limits.checkText(lines);
-        constant(Names.STATE, "Ljava/lang/String;", lines.toString());
+        constant(Marks.STATE, "Ljava/lang/String;", lines.toString());
     }
 
     private void constant(String name, String descriptor, Object value) {

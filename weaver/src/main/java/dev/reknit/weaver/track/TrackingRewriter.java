@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.rewrite.ClassRewriter;
 import dev.reknit.weaver.rewrite.Limits;
@@ -178,7 +179,7 @@ public final class TrackingRewriter extends ClassVisitor {
         classFile.accept(new ScopedBodies(), ClassReader.EXPAND_FRAMES);
         bridges.write(cv);
         if (escapes.touches().isEnabled() && !type.isInterface()) {
-            constant(Opcodes.ACC_SYNTHETIC, Names.TOUCHES, "Z", 1);
+            constant(Opcodes.ACC_SYNTHETIC, Marks.TOUCHES, "Z", 1);
         }
         if (tracked != null) {
             new Members(cv, type, tracked).write();

@@ -53,9 +53,11 @@ class CasesTest {
     /** Attributes for which there is no rule, and why. */
     private static final Set<String> FREE = Set.of(
             "Atomic.arguments",
+            "Checkpointed.journal",
             "Checkpointed.onDivergence",
             "CircuitBreaker.window",
             "Hedge.budget",
+            "Journaled.arguments",
             "Journaled.durability",
             "Retry.budget"); // any value will do
 
