@@ -31,7 +31,8 @@ module dev.reknit.policies {
             dev.reknit.springboot,
             dev.reknit.state,
             dev.reknit.store,
-            dev.reknit.weaver;
+            dev.reknit.weaver,
+            reknit.cluster;
 
     uses dev.reknit.runtime.DeferredResult;
     uses dev.reknit.runtime.Observer;

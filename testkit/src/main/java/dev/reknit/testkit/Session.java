@@ -2,9 +2,8 @@ package dev.reknit.testkit;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Leasing;
+import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.States;
-import dev.reknit.runtime.lock.LeaseRegistry;
-import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Watch;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,15 +63,11 @@ final class Session {
     /** Lets go on what hangs, closes what was opened, and puts back what was bound to the thread before. */
     void end() {
         chaos.end();
-        Stores used = environment.existingPart(Stores.class);
-        if (used != null) {
-            used.close();
+        try {
+            Reknit.shutdown(environment);
+        } finally {
+            binding.close();
         }
-        LeaseRegistry leases = environment.existingPart(LeaseRegistry.class);
-        if (leases != null) {
-            leases.close();
-        }
-        binding.close();
     }
 
     long seed() {

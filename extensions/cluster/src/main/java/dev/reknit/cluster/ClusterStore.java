@@ -7,6 +7,7 @@ import dev.reknit.runtime.CallMemory;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.BackupSchedule;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.ReplicatedStore;
@@ -47,7 +48,7 @@ final class ClusterStore implements ReplicatedStore {
     private final @Nullable BackupSchedule backups;
 
     /** The member goes on until the process is gone, since other hooks may call its objects; but it leads no more. */
-    private final Thread atEnd;
+    private volatile @Nullable ExitHook atEnd;
 
     private ClusterStore(ClusterSettings settings, MemberFolder folder) throws IOException {
         this.settings = settings;
@@ -68,7 +69,6 @@ final class ClusterStore implements ReplicatedStore {
         backups = BackupSchedule.ofCopies(settings.name(), environment, settings.loader(), this::copy);
         cluster = new Cluster(settings, membership, reports, calls, monitor, backups);
         chores = new Chores(monitor);
-        atEnd = new Thread(this::end, "reknit-cluster-end");
         reception.on(Question.REPORT, from -> Wire.bytes(reports.own()::write));
         reception.on(Question.END, from -> Wire.bytes(LogEnd.of(node)::write));
         calls.answer(reception, state);
@@ -114,7 +114,7 @@ final class ClusterStore implements ReplicatedStore {
         chores.start("members", this::lookAtMembers);
         chores.start("objects", this::lookAtObjects);
         if (environment == Environment.system()) {
-            Runtime.getRuntime().addShutdownHook(atEnd);
+            atEnd = ExitHook.add("reknit-cluster-end", this::end);
         }
         return this;
     }
@@ -323,10 +323,9 @@ final class ClusterStore implements ReplicatedStore {
 
     @Override
     public void close() {
-        try {
-            boolean unused = Runtime.getRuntime().removeShutdownHook(atEnd);
-        } catch (IllegalStateException ending) {
-            // It runs by now.
+        ExitHook hook = atEnd;
+        if (hook != null) {
+            hook.remove();
         }
         environment.states().removeNamed(settings.name(), Cluster.class, cluster);
         if (backups != null) {

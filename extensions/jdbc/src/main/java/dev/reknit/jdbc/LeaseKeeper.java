@@ -2,6 +2,7 @@ package dev.reknit.jdbc;
 
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -23,7 +24,7 @@ final class LeaseKeeper {
     private @Nullable Cancellable next;
 
     /** Is there as long as there are leases, so that an application that closes its stores can be unloaded. */
-    private @Nullable Thread atEnd;
+    private @Nullable ExitHook atEnd;
 
     /**
      * Creates the keeper of no lease.
@@ -64,22 +65,14 @@ final class LeaseKeeper {
 
     private void beTold() {
         if (atEnd == null) {
-            atEnd = new Thread(this::end, "reknit-leases-end");
-            try {
-                Runtime.getRuntime().addShutdownHook(atEnd);
-            } catch (IllegalStateException ending) {
-                // Then leases end in their time.
-            }
+            atEnd = ExitHook.add("reknit-leases-end", this::end);
         }
     }
 
     private void beToldNoMore() {
-        Thread hook = atEnd;
-        atEnd = null;
-        try {
-            boolean unused = hook != null && Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException ending) {
-            // It runs, and finds nothing.
+        if (atEnd != null) {
+            atEnd.remove();
+            atEnd = null;
         }
     }
 

@@ -79,7 +79,7 @@ final class CallDriver {
 
     private static Step waitFor(Run run) {
         try {
-            run.environment().clock().sleep(run.layers().waitNanos());
+            Pause.sleep(run, run.layers().waitNanos());
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
             return run.layers().interrupted();

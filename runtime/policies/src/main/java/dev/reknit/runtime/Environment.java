@@ -22,6 +22,7 @@ import dev.reknit.runtime.view.Viewed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,7 +59,8 @@ public final class Environment {
     private final AtomicInteger bindings = new AtomicInteger();
     private final AtomicInteger strayAttempts = new AtomicInteger();
     private final States states;
-    private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Object> sharedParts = new ConcurrentHashMap<>();
+    private volatile Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
     private final Configuration configuration = new Configuration(
             Inputs.ofProgram(), PlanBuilder::configurable, this::publish, change -> replan(change::concerns));
     private final Metrics metrics = new Metrics(this::countOtherwise, this::broken);
@@ -274,6 +276,47 @@ public final class Environment {
     public <T> T part(Class<T> type, Function<Environment, T> make) {
         Environment home = ownerOfParts();
         return type.cast(home.parts.computeIfAbsent(type, each -> make.apply(home)));
+    }
+
+    /**
+     * As {@link #part}, for one that {@link #switchParts} leaves in place.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public <T> T sharedPart(Class<T> type, Function<Environment, T> make) {
+        Environment home = ownerOfParts();
+        return type.cast(home.sharedParts.computeIfAbsent(type, each -> make.apply(home)));
+    }
+
+    /**
+     * Switches to another set of stores, durable objects and locks, such as that of a cached test context. The previous
+     * ones stay open.
+     *
+     * @param next a concurrent map that is empty, or was returned by this method
+     * @return the previous set
+     * @hidden Internal; not part of the API.
+     */
+    public Map<Class<?>, Object> switchParts(Map<Class<?>, Object> next) {
+        Map<Class<?>, Object> previous = parts;
+        parts = next;
+        if (previous != next) {
+            replan();
+        }
+        return previous;
+    }
+
+    /**
+     * Discards the breakers, limits, meters and MBeans of an application whose class loader is being replaced. That
+     * includes all named state, so no other application may be running.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void unload(ClassLoader application) {
+        FastPaths.unregister(application);
+        Set<String> names = states.discard(application);
+        metrics.hide(subject -> names.contains(subject) || names.contains(subject.replaceFirst("\\.[^.]*$", "")));
+        replan();
+        stateListeners.forEach(Runnable::run);
     }
 
     private Environment ownerOfParts() {
@@ -511,7 +554,9 @@ public final class Environment {
      */
     void publish(Event event, @Nullable Throwable failure, @Nullable Run run) {
         if (event instanceof ExtensionEvent) {
-            part(EventCounts.class, EventCounts::new).get(event.getClass()).count();
+            sharedPart(EventCounts.class, EventCounts::new)
+                    .get(event.getClass())
+                    .count();
         }
         Happening happening = new Happening(event, failure, run);
         Telling current = Telling.current();

@@ -63,6 +63,11 @@ final class FastPaths {
         GATES.forEach(Gate::forget);
     }
 
+    /** Drops the gates of a class loader, so that a change of the configuration does not recreate their state. */
+    static synchronized void unregister(ClassLoader loader) {
+        GATES.removeIf(each -> each.target().site().owner().getClassLoader() == loader);
+    }
+
     /** All gates there are. */
     static synchronized List<Gate> gates() {
         return new ArrayList<>(GATES);

@@ -81,6 +81,9 @@ public final class Gate {
     /** The ways in the system's environment; null until one is needed. */
     private volatile @Nullable WayCache ways;
 
+    /** Null unless a proxy applies the policies for some calls. A gate that has one keeps no fast path. */
+    private volatile @Nullable Bypass bypass;
+
     private Gate(GuardTarget target, int slots, boolean quiet) {
         this.target = target;
         this.slots = slots;
@@ -164,6 +167,7 @@ public final class Gate {
         ClassLoader loader = target.site().owner().getClassLoader();
         return declaredQuiet
                 && ways == null
+                && bypass == null
                 && !Environment.system().metrics().countsSuccesses()
                 && !Environment.system().isFollowed()
                 && Environment.system().configuration().isEmpty(loader);
@@ -186,10 +190,14 @@ public final class Gate {
     }
 
     private Way wayOf(@Nullable Object self) {
+        Bypass marked = markedBypass();
+        if (marked != null) {
+            return marked.way();
+        }
         Environment environment = Environment.current();
         WayCache taken = ways(environment);
         Way found = taken.of(self == null ? null : self.getClass()).asWanted();
-        if (environment == Environment.system() && isWorthKeeping(found)) {
+        if (environment == Environment.system() && bypass == null && isWorthKeeping(found)) {
             FastPaths.keep(this, taken, found);
         }
         return found;
@@ -219,6 +227,26 @@ public final class Gate {
         return known;
     }
 
+    GuardTarget target() {
+        return target;
+    }
+
+    /** Returns the bypass, which the first call creates. */
+    synchronized Bypass bypass() {
+        Bypass known = bypass;
+        if (known == null) {
+            known = new Bypass(target.find());
+            bypass = known;
+            FastPaths.forget(this);
+        }
+        return known;
+    }
+
+    private @Nullable Bypass markedBypass() {
+        Bypass known = bypass;
+        return known != null && known.isMarked() ? known : null;
+    }
+
     /** Ways of their own for an environment. */
     WayCache waysIn(Environment environment) {
         return WayCache.of(target, environment, slots);
@@ -241,7 +269,7 @@ public final class Gate {
 
     /** Lets calls on objects of a class take a way without looking for it; called by {@link FastPaths}. */
     void keep(WayCache of, Way found) {
-        if (of != ways) {
+        if (of != ways || bypass != null) {
             // New ways were laid while this one was looked for.
             return;
         }
@@ -303,6 +331,10 @@ public final class Gate {
         if (run != null) {
             run.fail(failure);
             return CallDriver.ended(run);
+        }
+        Bypass marked = markedBypass();
+        if (marked != null) {
+            return marked.runBody(self, arguments);
         }
         Run begun = begin(taken, tickets, failure, self, arguments, null);
         if (begun == null) {
@@ -367,12 +399,16 @@ public final class Gate {
     }
 
     /** The first attempt of a method that returns a stage threw instead, or a policy rejected it. As {@link #staged}. */
-    public Object stageFailed(
+    public @Nullable Object stageFailed(
             @Nullable Way taken,
             long @Nullable [] tickets,
             Throwable failure,
             @Nullable Object self,
             @Nullable Object[] arguments) {
+        Bypass marked = markedBypass();
+        if (marked != null) {
+            return marked.runBody(self, arguments).value();
+        }
         Run run = begin(taken, tickets, failure, self, arguments, null);
         if (run == null) {
             throw undeclared(failure);

@@ -11,6 +11,14 @@ interface GuardTarget {
     /** Where it should be. */
     Site site();
 
+    /** A method that has been looked up already. */
+    record Found(Guarded find) implements GuardTarget {
+        @Override
+        public Site site() {
+            return find.site();
+        }
+    }
+
     /** A method of the class behind a lookup. */
     record Named(MethodHandles.Lookup lookup, String name, String descriptor) implements GuardTarget {
         @Override

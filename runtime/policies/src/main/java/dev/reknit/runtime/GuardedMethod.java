@@ -50,12 +50,15 @@ public final class GuardedMethod implements Guarded {
     private final int keyParameter;
     private final Declared declared;
     private final boolean readsOnce;
+    private final boolean blocking;
     private final @Nullable DeferredResult<?> deferred;
 
     /** Looked up when it is first needed, by whichever thread. */
     private volatile @Nullable Invoker body;
 
-    private GuardedMethod(MethodHandles.Lookup lookup, Method method, @Nullable DeferredResult<?> deferred) {
+    private GuardedMethod(
+            MethodHandles.Lookup lookup, Method method, @Nullable DeferredResult<?> deferred, boolean blocking) {
+        this.blocking = blocking;
         this.lookup = lookup;
         this.method = method;
         this.site = new Site(lookup.lookupClass(), describe(method));
@@ -92,7 +95,7 @@ public final class GuardedMethod implements Guarded {
         if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
-        return new GuardedMethod(lookup, found, DeferredResults.of(found));
+        return new GuardedMethod(lookup, found, DeferredResults.of(found), false);
     }
 
     private static @Nullable Method among(Method[] methods, String name, String descriptor) {
@@ -156,6 +159,15 @@ public final class GuardedMethod implements Guarded {
 
     @Override
     public boolean asynchronous() {
+        return !blocking && returnsLater();
+    }
+
+    /** Returns this method for a caller that waits for the future of each attempt. */
+    GuardedMethod blocking() {
+        return deferred == null && returnsLater() ? new GuardedMethod(lookup, method, null, true) : this;
+    }
+
+    private boolean returnsLater() {
         Class<?> result = method.getReturnType();
         return deferred != null
                 || result == CompletionStage.class
@@ -170,7 +182,7 @@ public final class GuardedMethod implements Guarded {
 
     @Override
     public Guarded atOnce() {
-        return deferred == null ? this : new GuardedMethod(lookup, method, null);
+        return deferred == null ? this : new GuardedMethod(lookup, method, null, blocking);
     }
 
     /** A class that was woven after it was loaded has none, nor has one that another engine weaves. */
@@ -322,6 +334,10 @@ public final class GuardedMethod implements Guarded {
             throw new IllegalArgumentException(
                     attribute + " = \"" + name + "\" on " + site + ": names the method itself; name another");
         }
+        if (blocking) {
+            Invoker alternate = invoker(found);
+            return (self, arguments) -> Stages.await(alternate.invoke(self, arguments));
+        }
         return isRolledBack(found)
                 ? Parts.of(StandInScope.class, "state.AlternateScope").get(0).around(lookup, method, invoker(found))
                 : invoker(found);
@@ -376,7 +392,7 @@ public final class GuardedMethod implements Guarded {
 
     /** What the method gives in the end: of a stage, its value. */
     private Class<?> value() {
-        if (!asynchronous()) {
+        if (!returnsLater()) {
             return method.getReturnType();
         }
         Type value = method.getGenericReturnType() instanceof ParameterizedType stage

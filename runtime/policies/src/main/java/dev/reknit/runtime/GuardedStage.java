@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class GuardedStage extends DependentStage<Object> {
-    private final Environment environment;
     private final Runnable forsaken;
     private final CapturedContext carried;
     private @Nullable Cancellable waiting;
@@ -47,7 +47,6 @@ public final class GuardedStage extends DependentStage<Object> {
      */
     GuardedStage(CapturedContext carried, Runnable forsaken) {
         super(new Object());
-        this.environment = carried.environment();
         this.carried = carried;
         this.forsaken = forsaken;
     }
@@ -85,8 +84,8 @@ public final class GuardedStage extends DependentStage<Object> {
         return handover.second();
     }
 
-    /** Goes on after a wait, on a thread of the environment's scheduler. */
-    void after(long nanos, Runnable next) {
+    /** Goes on after a wait, on a thread of a scheduler. */
+    void after(Scheduler scheduler, long nanos, Runnable next) {
         AtomicBoolean over = new AtomicBoolean();
         Cancellable wait;
         synchronized (this) {
@@ -94,7 +93,7 @@ public final class GuardedStage extends DependentStage<Object> {
             admission = null;
             // The lock is held while scheduling: a task that starts at once must not be overtaken by its
             // own handle, or cancelling would miss the attempt that it makes.
-            Cancellable timer = environment.scheduler().schedule(nanos, () -> {
+            Cancellable timer = scheduler.schedule(nanos, () -> {
                 if (!over.getAndSet(true)) {
                     resume(next);
                 }

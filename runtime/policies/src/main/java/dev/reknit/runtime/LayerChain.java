@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.UnguardedFailure;
 import dev.reknit.runtime.metrics.Counter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -160,6 +161,10 @@ final class LayerChain {
         while (at >= 0) {
             Throwable before = run.failure();
             entered = at - 1;
+            if (before instanceof UnguardedFailure) {
+                leave(layers[at--]);
+                continue;
+            }
             CompletableFuture<?> rest = run.rest();
             long decision = rest != null && layers[at].holdsPermit() ? keep(layers[at], rest) : decide(layers[at]);
             if (rest != null && (decision != Layer.PASS || run.failure() != null)) {
@@ -213,7 +218,7 @@ final class LayerChain {
 
     /** The wait is over: lets the attempt pass inward. */
     Step proceed() {
-        return admit(at + 1);
+        return waitNanos > 0 && run.isStopped() ? interrupted() : admit(at + 1);
     }
 
     /** Lets the attempt pass layers, from one on inward. */

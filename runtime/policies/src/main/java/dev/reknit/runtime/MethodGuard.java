@@ -30,6 +30,9 @@ public final class MethodGuard {
     /** Whether the declared result may be anything, so that what is returned has to be looked at. */
     private final boolean open;
 
+    /** Null unless the method is woven. */
+    private @Nullable Bypass bypass;
+
     private MethodGuard(Class<?> owner, Gate gate, boolean staged, boolean open) {
         this.owner = owner;
         this.gate = gate;
@@ -63,6 +66,36 @@ public final class MethodGuard {
                 CallSites.sharedGate(lookup, name, type.toMethodDescriptorString()),
                 staged,
                 result == Object.class);
+    }
+
+    /**
+     * Returns a guard for a proxy that applies the policies of a woven method outside other advice. Its attempts must
+     * reach the method through {@link #bypass}.
+     *
+     * @param blocking whether to guard a method that returns a future as blocking code. An attempt then returns the
+     *     future's value, whereas a fallback still returns a future
+     */
+    public static MethodGuard outside(GuardedMethod woven, boolean blocking) {
+        GuardedMethod method = blocking ? woven.blocking() : woven;
+        MethodGuard guard = new MethodGuard(
+                method.site().owner(),
+                Gate.of(new GuardTarget.Found(method), Way.SLOTS),
+                method.asynchronous() && method.deferred() == null,
+                method.method().getReturnType() == Object.class);
+        guard.bypass = FastPaths.gates().stream()
+                .filter(each -> each.target() instanceof GuardTarget.Named named
+                        && named.lookup().lookupClass() == guard.owner
+                        && named.name().equals(method.name())
+                        && named.find().method().equals(method.method()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(method.site() + " is not woven"))
+                .bypass();
+        return guard;
+    }
+
+    /** Runs code that calls the method once, and disables the woven policies for that call. */
+    public @Nullable Object bypass(Attempt entry) throws Throwable {
+        return bypass == null ? entry.make() : bypass.enter(entry);
     }
 
     /**

@@ -80,7 +80,15 @@ public final class Reknit {
      * is logged, and the others are still closed. The method is idempotent.
      */
     public static void shutdown() {
-        Environment environment = Environment.current();
+        shutdown(Environment.current());
+    }
+
+    /**
+     * Does the same as {@link #shutdown()} for a given environment.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static void shutdown(Environment environment) {
         try {
             environment.closeParts();
         } finally {

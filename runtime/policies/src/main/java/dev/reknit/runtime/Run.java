@@ -4,6 +4,7 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Event.AttemptBegan;
 import dev.reknit.runtime.event.Event.AttemptEnded;
 import dev.reknit.runtime.input.Inputs;
+import dev.reknit.runtime.internal.Host;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -62,6 +63,7 @@ public final class Run {
     private final @Nullable CallTrace trace;
 
     private final CallMemory memory;
+    private final Object generation = Host.generation();
 
     /** The {@linkplain DependentStage#origin origins} of the stage that the caller holds, and of the one that was given last by an attempt. */
     private @Nullable Object origin;
@@ -144,6 +146,20 @@ public final class Run {
     /** What the call takes along to other threads; to be asked on the caller's. */
     public CapturedContext carried() {
         return CapturedContext.of(environment, method.site().owner());
+    }
+
+    /**
+     * Returns whether the call must not be retried because its container is closing. Destruction callbacks keep their
+     * retries, since they may be the last opportunity to deliver data.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public boolean isStopped() {
+        return hasHostStopped() && (method.asynchronous() || !Host.isClosingThread());
+    }
+
+    boolean hasHostStopped() {
+        return Host.hasStopped(self, generation);
     }
 
     /** The first attempt is about to be made, and there may be others. */

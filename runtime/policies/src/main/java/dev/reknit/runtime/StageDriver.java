@@ -78,7 +78,7 @@ final class StageDriver {
         if (nanos == 0) {
             return layers.proceed();
         }
-        result.after(nanos, () -> go(layers.proceed()));
+        result.after((delay, task) -> Pause.schedule(run, delay, task), nanos, () -> go(layers.proceed()));
         return null;
     }
 

@@ -3,6 +3,8 @@ package dev.reknit.runtime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,21 @@ public final class Stages {
             stage.toCompletableFuture().cancel(mayInterruptIfRunning);
         } catch (UnsupportedOperationException notAFuture) {
             // The contract of a stage allows that.
+        }
+    }
+
+    /** Waits for a future and returns its value or throws its failure; returns anything else as it is. */
+    public static @Nullable Object await(@Nullable Object result) throws Throwable {
+        if (!(result instanceof Future<?> future)) {
+            return result;
+        }
+        try {
+            return future.get();
+        } catch (ExecutionException failed) {
+            throw failed.getCause() == null ? failed : failed.getCause();
+        } catch (InterruptedException stop) {
+            future.cancel(true);
+            throw stop;
         }
     }
 

@@ -4,9 +4,11 @@ import dev.reknit.runtime.event.Event.ManyGuards;
 import dev.reknit.runtime.event.Site;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -122,6 +124,23 @@ public final class States {
     /** Forgets something, unless another thing has its name by now. */
     public <S> void removeNamed(String name, Class<S> type, S state) {
         byName.remove(new Key(name, type), state);
+    }
+
+    /** Discards all named states and those of a loader's classes, and returns the names of both. */
+    synchronized Set<String> discard(ClassLoader loader) {
+        Set<String> names = new HashSet<>();
+        for (WeakReference<Class<?>> each : classes) {
+            Class<?> bean = each.get();
+            if (bean != null && bean.getClassLoader() == loader) {
+                names.add(bean.getName());
+                byClass.remove(bean);
+                methods.remove(bean);
+                classes.remove(each);
+            }
+        }
+        byName.keySet().forEach(each -> names.add(each.name));
+        byName.clear();
+        return names;
     }
 
     /** All states of a type and its subtypes, those of classes first. */

@@ -90,6 +90,11 @@ public final class Way {
         this(type, method, environment, plan, slots, invocations(type, method, environment, plan), null, false);
     }
 
+    /** Returns a way without policies that sends every call on the detour. */
+    static Way ofBypass(Guarded method) {
+        return new Way(null, method, Environment.system(), Plan.EMPTY, 0, null, null, true);
+    }
+
     private static @Nullable InvocationMeters invocations(
             @Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan) {
         if (method == null || plan.isEmpty()) {

@@ -24,7 +24,7 @@ class GuardedStageTest {
     @Test
     void waitIsOverBeforeItsHandleIsThere_cancellingStillReachesTheAttempt() {
         CompletableFuture<Object> attempt = new CompletableFuture<>();
-        stage.after(1, () -> stage.follow(attempt, (value, failure) -> {}, () -> {}));
+        stage.after(AT_ONCE, 1, () -> stage.follow(attempt, (value, failure) -> {}, () -> {}));
         stage.cancel(true);
         assertThat(attempt).isCancelled();
     }
@@ -32,7 +32,7 @@ class GuardedStageTest {
     @Test
     void goingOnFails_theCallerHearsOfIt() {
         IllegalStateException broken = new IllegalStateException();
-        stage.after(1, () -> {
+        stage.after(AT_ONCE, 1, () -> {
             throw broken;
         });
         assertThat(stage.handle((value, failure) -> failure).join()).isSameAs(broken);

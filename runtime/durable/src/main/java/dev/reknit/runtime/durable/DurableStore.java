@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.Snapshot;
@@ -63,7 +64,9 @@ final class DurableStore implements Viewed {
     private long tookNanos;
 
     private volatile @Nullable BackupSchedule backups;
-    private volatile boolean ending;
+    /** A store that is opened while the JVM exits has no hook that would save its objects later. */
+    private volatile boolean ending = ExitHook.isExiting();
+
     private volatile boolean ofOneObject;
     private volatile boolean closed;
 

@@ -244,6 +244,17 @@ public final class Configuration {
         return policies.get();
     }
 
+    /**
+     * Returns a configuration that has one setting and reads no other source.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Configuration only(String key, String value) {
+        Configuration only = new Configuration(Inputs.ofProgram(), policies, events, change -> {});
+        only.sources.fix(new Setting(key, value, "set by the program"));
+        return only;
+    }
+
     /** Removes a value that was set for a key by the program; without effect if none was. */
     public void remove(String key) {
         Map<String, @Nullable Setting> removed = new HashMap<>();

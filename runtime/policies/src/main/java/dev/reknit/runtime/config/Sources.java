@@ -22,6 +22,8 @@ final class Sources {
     private final Consumer<? super ConfigurationEvent> events;
     private final Map<String, Setting> ofProgram = new LinkedHashMap<>();
 
+    private volatile boolean fixed;
+
     /** What a framework has read. */
     private Source supplied = Source.of(List.of());
 
@@ -48,7 +50,7 @@ final class Sources {
 
     /** What holds for classes of a loader. */
     Settings of(@Nullable ClassLoader loader) {
-        return common().over(classPath.of(loader));
+        return fixed ? common() : common().over(classPath.of(loader));
     }
 
     /** Returns a file whose settings are missing from {@link #of}, or null if there is none. */
@@ -86,6 +88,12 @@ final class Sources {
                 file.settings()));
         common = now;
         return now;
+    }
+
+    /** Replaces all sources with one setting. */
+    void fix(Setting setting) {
+        common = Settings.of(List.of(Source.of(List.of(setting))));
+        fixed = true;
     }
 
     /** Sets values as the program does, or removes those that are null. */

@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,7 +69,12 @@ final class Beans {
     /** Registers what is new, and takes away what is gone. */
     synchronized void update() {
         pending.set(false);
-        registered.removeIf(each -> each.subject.get() == null && unregister(each.name));
+        Set<Object> current = Collections.newSetFromMap(new IdentityHashMap<>());
+        current.add(environment);
+        current.addAll(environment.states().methods());
+        environment.states().managed().forEach(each -> current.add(each.state()));
+        known.retainAll(current);
+        registered.removeIf(each -> !current.contains(each.subject.get()) && unregister(each.name));
         for (MethodStatus each : environment.states().methods()) {
             if (known.add(each)) {
                 register(

@@ -23,11 +23,7 @@ final class LatestEvents implements OccurrenceListener {
     private LatestEvents() {}
 
     static LatestEvents of(Environment environment) {
-        LatestEvents known = environment.existingPart(LatestEvents.class);
-        if (known != null) {
-            return known;
-        }
-        return environment.part(LatestEvents.class, any -> {
+        return environment.sharedPart(LatestEvents.class, any -> {
             LatestEvents begun = new LatestEvents();
             any.add(begun);
             return begun;

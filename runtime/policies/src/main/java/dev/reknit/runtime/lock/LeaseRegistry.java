@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
 import java.util.HashMap;
@@ -36,7 +37,7 @@ public final class LeaseRegistry implements AutoCloseable {
     private boolean wasSupplied;
 
     /** Is there as long as the store is, so that an application that closes this can be unloaded. */
-    private @Nullable Thread atEnd;
+    private @Nullable ExitHook atEnd;
 
     private LeaseRegistry(Environment environment) {
         this.environment = environment;
@@ -115,18 +116,9 @@ public final class LeaseRegistry implements AutoCloseable {
         LeaseStore known = store != null ? store : open(loader);
         store = known;
         if (environment == Environment.system() && atEnd == null) {
-            giveBackAtEnd();
+            atEnd = ExitHook.add("reknit-leases", this::giveBack);
         }
         return known;
-    }
-
-    private void giveBackAtEnd() {
-        atEnd = new Thread(this::giveBack, "reknit-leases");
-        try {
-            Runtime.getRuntime().addShutdownHook(atEnd);
-        } catch (IllegalStateException ending) {
-            // Then leases end with the process, or a little later.
-        }
     }
 
     /**
@@ -204,12 +196,9 @@ public final class LeaseRegistry implements AutoCloseable {
     /** Gives up leaderships and closes the store. A configured store is reopened when it is needed again. */
     @Override
     public synchronized void close() {
-        Thread hook = atEnd;
-        atEnd = null;
-        try {
-            boolean unused = hook != null && Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException ending) {
-            // It does the same.
+        if (atEnd != null) {
+            atEnd.remove();
+            atEnd = null;
         }
         giveBack();
         leaderships.clear();

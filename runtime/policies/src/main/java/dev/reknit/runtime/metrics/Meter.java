@@ -70,6 +70,10 @@ public final class Meter {
         }
     }
 
+    void clear() {
+        instruments.clear();
+    }
+
     /** Whether what it reads is still there. */
     boolean lives() {
         instruments.removeIf(each -> each.get() == null);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +149,22 @@ public final class Metrics {
                 purge();
             }
         }
+    }
+
+    /**
+     * Removes the meters of subjects that no longer exist, without waiting for the garbage collector.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public synchronized void hide(Predicate<String> subjects) {
+        sets.removeIf(each -> {
+            MeterSet set = each.get();
+            return set == null || subjects.test(set.subject());
+        });
+        meters.values().stream()
+                .filter(each -> subjects.test(each.id().tags().get(0)))
+                .forEach(Meter::clear);
+        purge();
     }
 
     /** A set has more meters than before. They are not named before somebody wants to know. */

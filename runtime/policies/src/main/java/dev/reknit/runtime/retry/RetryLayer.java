@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The retries of one call. */
 final class RetryLayer implements Layer {
+    private static final String STOPPED = "application is closing";
+
     private final RetryPolicy policy;
     private final Run run;
     private final RetryDeadline limit;
@@ -81,6 +83,10 @@ final class RetryLayer implements Layer {
             gaveUp("no attempt left", End.NO_RETRY_LEFT);
             return PASS;
         }
+        if (run.isStopped()) {
+            gaveUp(STOPPED, End.NOT_RETRYABLE);
+            return PASS;
+        }
         long wait =
                 policy.waits().before(attempts, run.failure(), run.environment().random());
         String tooLate = tooLate(wait);
@@ -113,7 +119,7 @@ final class RetryLayer implements Layer {
     @Override
     public void interrupted() {
         limit.end();
-        gaveUp("interrupted", End.NOT_RETRYABLE);
+        gaveUp(run.isStopped() ? STOPPED : "interrupted", End.NOT_RETRYABLE);
     }
 
     @Override

@@ -2,9 +2,12 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
+import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Providers;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +49,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** Names whose bound store was shut down. The configuration would open a different, empty store for them. */
     private final Set<String> toBindAgain = new HashSet<>();
 
-    private @Nullable Thread hook;
+    private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;
+    private @Nullable ExitHook hook;
     private volatile boolean closedAtEnd;
 
     private Stores(Environment environment) {
@@ -136,20 +141,16 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private Store add(String name, Store store) {
         open.put(name, store);
         if (environment == Environment.system() && hook == null) {
-            hook = new Thread(this::end, "reknit-end");
-            Runtime.getRuntime().addShutdownHook(hook);
+            hook = ExitHook.add("reknit-end", this::end);
         }
         return store;
     }
 
     /** A registered hook would keep the class loader of a stopped application alive. */
     private synchronized void removeHook() {
-        try {
-            if (hook != null && open.isEmpty() && Runtime.getRuntime().removeShutdownHook(hook)) {
-                hook = null;
-            }
-        } catch (IllegalStateException exiting) {
-            // The hook has already started.
+        if (hook != null && open.isEmpty()) {
+            hook.remove();
+            hook = null;
         }
     }
 
@@ -270,7 +271,25 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private StoreSettings settings(String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
-        return new StoreSettings(name, "", words(providers), loader, environment.configuration());
+        return new StoreSettings(name, "", words(providers), loader, configuration(name, loader));
+    }
+
+    /**
+     * Replaces configured stores with plain folder stores that have no backups or shipping, to isolate a test.
+     *
+     * @param folders returns the folder for a store's settings, the same each time, or null to open it as configured
+     * @hidden Internal; not part of the API.
+     */
+    public void redirect(Function<StoreSettings, @Nullable Path> folders) {
+        redirection = folders;
+    }
+
+    private Configuration configuration(String name, @Nullable ClassLoader loader) {
+        Configuration configured = environment.configuration();
+        Function<StoreSettings, @Nullable Path> folders = redirection;
+        Path folder =
+                folders == null ? null : folders.apply(new StoreSettings(name, "", words(loader), loader, configured));
+        return folder == null ? configured : configured.only("reknit.store." + name + ".folder", folder.toString());
     }
 
     /**
@@ -324,7 +343,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public StoreSettings part(String name, String part, Set<String> words, @Nullable ClassLoader loader) {
-        return new StoreSettings(name, part + ".", words, loader, environment.configuration());
+        return new StoreSettings(name, part + ".", words, loader, configuration(name, loader));
     }
 
     /**

@@ -1,0 +1,52 @@
+package dev.reknit.runtime;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a call enter a woven method without passing its policies, because a {@link MethodGuard} applies them further
+ * out. Unlike a direct call of the body, it passes other instrumentation of the method, such as a spy.
+ *
+ * <p>The caller marks its thread. The gate sends a marked call on the {@link Detour}, clears the mark and runs the
+ * body, so recursive calls are guarded as usual. Only gates that have a bypass look for the mark. Thread-safe.
+ */
+final class Bypass {
+    private static final ThreadLocal<@Nullable Bypass> MARK = new ThreadLocal<>();
+
+    private final Way way;
+
+    Bypass(Guarded method) {
+        way = Way.ofBypass(method);
+    }
+
+    @Nullable
+    Object enter(Attempt entry) throws Throwable {
+        Bypass outer = MARK.get();
+        MARK.set(this);
+        try {
+            return entry.make();
+        } finally {
+            MARK.set(outer);
+        }
+    }
+
+    boolean isMarked() {
+        return MARK.get() == this;
+    }
+
+    Way way() {
+        return way;
+    }
+
+    /** Runs the body for a marked call, and returns its result as a finished run. */
+    Run runBody(@Nullable Object self, @Nullable Object[] arguments) {
+        MARK.set(null);
+        Run run = new Run(way, self, arguments, null, null, 0);
+        try {
+            run.succeed(way.method().body().invoke(self, arguments));
+        } catch (Throwable failure) {
+            throw Gate.undeclared(failure);
+        }
+        run.end();
+        return run;
+    }
+}

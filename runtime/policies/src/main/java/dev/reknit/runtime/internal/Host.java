@@ -1,0 +1,136 @@
+package dev.reknit.runtime.internal;
+
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A container that owns the application's lifecycle, such as a Spring context. Retries stop when it begins to close,
+ * and {@link ExitHook}s wait until it has closed. Thread-safe.
+ */
+public final class Host {
+    private static final List<Host> OPEN = new CopyOnWriteArrayList<>();
+    private static final Map<Component, Host> OWNERS = new ConcurrentHashMap<>();
+    private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
+    private static final Set<Runnable> LISTENERS = ConcurrentHashMap.newKeySet();
+    private static volatile Object generation = new Object();
+
+    private volatile boolean stopped;
+    private volatile @Nullable Thread closer;
+
+    private Host() {}
+
+    /** Registers a container until it is {@link #closed()}. */
+    public static Host open() {
+        Host host = new Host();
+        OPEN.add(host);
+        return host;
+    }
+
+    /** Records that the container manages an object, without keeping that reachable. */
+    public void manage(Object component) {
+        for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
+            OWNERS.remove(each);
+        }
+        OWNERS.put(new Component(component, COLLECTED), this);
+    }
+
+    /** Reports that the current thread begins to close the container. */
+    public void closing() {
+        closer = Thread.currentThread();
+        stopped = true;
+        LISTENERS.forEach(Runnable::run);
+    }
+
+    /** Reports that the container has closed, or has failed to start. */
+    public void closed() {
+        synchronized (Host.class) {
+            stopped = true;
+            if (OPEN.equals(List.of(this))) {
+                generation = new Object();
+            }
+            OPEN.remove(this);
+            closer = null;
+        }
+        LISTENERS.forEach(Runnable::run);
+    }
+
+    /** Returns a token that changes whenever the last container has closed. */
+    public static Object generation() {
+        return generation;
+    }
+
+    /**
+     * Returns whether the container of a call is closing or closed.
+     *
+     * @param target the object that was called; if no container manages it, the call belongs to all of them
+     * @param begun the {@link #generation()} in which the call began
+     */
+    public static boolean hasStopped(@Nullable Object target, Object begun) {
+        Host owner = target == null || OWNERS.isEmpty() ? null : OWNERS.get(new Component(target, null));
+        if (owner != null) {
+            return owner.stopped;
+        }
+        return (!OPEN.isEmpty() && OPEN.stream().allMatch(each -> each.stopped)) || begun != generation;
+    }
+
+    /** Returns whether the current thread is closing a container, and so runs its destruction callbacks. */
+    public static boolean isClosingThread() {
+        return OPEN.stream().anyMatch(each -> each.closer == Thread.currentThread());
+    }
+
+    /** Runs a listener whenever {@link #hasStopped} may have changed. */
+    public static void addListener(Runnable listener) {
+        LISTENERS.add(listener);
+    }
+
+    /** Removes a listener, and returns whether it was registered. */
+    public static boolean removeListener(Runnable listener) {
+        return LISTENERS.remove(listener);
+    }
+
+    /** Returns whether there is a container that has not closed yet. */
+    public static boolean isAnyOpen() {
+        return !OPEN.isEmpty();
+    }
+
+    /** Returns whether a thread is closing a container and can finish, which it cannot inside {@code System.exit}. */
+    static boolean isAnyClosing() {
+        for (Host each : OPEN) {
+            Thread thread = each.closer;
+            if (thread != null
+                    && thread.isAlive()
+                    && List.of(thread.getStackTrace()).stream()
+                            .noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A weak key that compares by identity. */
+    private static final class Component extends WeakReference<Object> {
+        private final int hash;
+
+        Component(Object object, @Nullable ReferenceQueue<Object> queue) {
+            super(object, queue);
+            hash = System.identityHashCode(object);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            Object object = get();
+            return other == this || (object != null && other instanceof Component that && that.refersTo(object));
+        }
+
+        @Override
+        public int hashCode() {
+            return hash;
+        }
+    }
+}
