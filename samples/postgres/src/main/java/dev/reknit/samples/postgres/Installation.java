@@ -9,11 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the programs of PostgreSQL: the first on the PATH, or else Debian's newest, or else those of conda-forge, which it installs. */
+/** Finds database servers, and installs missing ones from Debian or conda-forge. */
 final class Installation {
     private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
@@ -28,7 +29,7 @@ final class Installation {
         Optional<Path> installed = Stream.concat(onPath(), ofDebian())
                 .filter(Installation::hasPrograms)
                 .findFirst();
-        Path folder = installed.isPresent() ? installed.get() : fetched();
+        Path folder = installed.isPresent() ? installed.get() : fromCondaForge("postgresql", "initdb");
         // On the PATH may be links to some of them only.
         return Objects.requireNonNull(folder.resolve("postgres").toRealPath().getParent());
     }
@@ -45,29 +46,59 @@ final class Installation {
                 .map(each -> DEBIAN.resolve(each).resolve("bin"));
     }
 
-    /** Once for all later runs, and by one process at a time. Other users have to be able to run it, so it is not at home. */
-    private static synchronized Path fetched() throws IOException, InterruptedException {
-        Path folder = Path.of("/var/tmp", "reknit-postgresql-" + System.getProperty("user.name"));
+    /** Returns the folder of a conda-forge package's programs. It is not in the home folder, as other users run them. */
+    static Path fromCondaForge(String name, String program) throws IOException, InterruptedException {
+        Path folder = shared(name);
         Path programs = folder.resolve("bin");
-        if (!hasPrograms(programs) && onPath().noneMatch(each -> Files.isExecutable(each.resolve("micromamba")))) {
-            throw new IOException("No PostgreSQL: initdb and postgres are neither on the PATH nor in " + DEBIAN
-                    + ", and there is no micromamba to get them with. Install it: apt-get install postgresql");
-        }
+        install(
+                programs.resolve(program),
+                name,
+                List.of(List.of("micromamba", "create", "-y", "-p", "" + folder, "-c", "conda-forge", name)));
+        return programs;
+    }
+
+    /** Returns a server program from the PATH or from a Debian package, which only root can install. */
+    static Path fromDebian(String name, String program) throws IOException, InterruptedException {
+        Path file = onPath().map(each -> each.resolve(program))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElse(Path.of("/usr/sbin", program));
+        install(
+                file,
+                name,
+                List.of(
+                        List.of("apt-get", "update"),
+                        List.of("apt-get", "install", "-y", "--no-install-recommends", name)));
+        return file;
+    }
+
+    private static Path shared(String name) {
+        return Path.of("/var/tmp", "reknit-" + name + "-" + System.getProperty("user.name"));
+    }
+
+    /** Runs the commands if the program is missing, in one process at a time. */
+    private static synchronized void install(Path program, String name, List<List<String>> commands)
+            throws IOException, InterruptedException {
         try (FileChannel turn = FileChannel.open(
-                        Path.of(folder + ".turn"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                        Path.of(shared("installation") + ".turn"),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE);
                 FileLock held = turn.lock()) {
-            if (!hasPrograms(programs)) {
-                Process create = new ProcessBuilder(
-                                "micromamba", "create", "-y", "-p", "" + folder, "-c", "conda-forge", "postgresql")
-                        .redirectErrorStream(true)
-                        .start();
-                String said = new String(create.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-                if (create.waitFor() != 0) {
-                    throw new IOException("micromamba could not get PostgreSQL:\n" + said);
+            if (Files.isExecutable(program)) {
+                return;
+            }
+            for (List<String> command : commands) {
+                Process process =
+                        new ProcessBuilder(command).redirectErrorStream(true).start();
+                String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                if (process.waitFor() != 0) {
+                    throw new IOException(output);
                 }
             }
+        } catch (IOException e) {
+            throw new IOException(
+                    "Install the package " + name + ". Installing it automatically failed: " + e.getMessage(), e);
         }
-        return programs;
     }
 
     private static boolean hasPrograms(Path folder) {

@@ -1,9 +1,6 @@
 package dev.reknit.samples.postgres;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -12,26 +9,18 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A PostgreSQL with data and a port of its own, for this machine alone. It can be killed and started again, and ends with the JVM at the latest. Unless it is
  * given {@code fsync=on}, it does not wait for the disk: what a killed process has written is still there, and nobody turns the machine off.
  */
 public final class PostgresServer implements AutoCloseable {
-    private static final int NOBODY = 65534;
-    private static final long LOOK_MILLIS = 20;
-
     private final Path programs;
     private final List<String> settings;
-    private final Path folder;
+    private final ServerProcess process;
     private final int port;
-    private volatile @Nullable Process server;
 
     /**
      * Creates an empty database, and returns when its server answers.
@@ -55,23 +44,15 @@ public final class PostgresServer implements AutoCloseable {
             throws IOException, InterruptedException {
         this.settings = settings;
         programs = Installation.programs();
-        folder = Files.createTempDirectory("reknit-postgres"); // where others than root may go
-        if (isRoot()) {
-            Files.setAttribute(folder, "unix:uid", NOBODY);
-        }
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        if (run(creates, arguments).waitFor() != 0) {
-            throw new IOException(creates + " failed:\n" + log());
-        }
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        process = new ServerProcess("postgres");
+        port = process.port();
+        process.run(command(creates, arguments));
         start();
     }
 
-    /** Another server that has all that this one acknowledges. */
-    public PostgresServer startSynchronousStandby() throws IOException, InterruptedException, SQLException {
-        PostgresServer standby = new PostgresServer(
+    /** Starts a read-only, asynchronous standby. */
+    public PostgresServer startStandby() throws IOException, InterruptedException {
+        return new PostgresServer(
                 settings,
                 "pg_basebackup",
                 "-h",
@@ -84,26 +65,64 @@ public final class PostgresServer implements AutoCloseable {
                 "-c",
                 "fast",
                 "--no-sync");
-        try (Connection connection = connect();
-                Statement statement = connection.createStatement()) {
-            boolean unused = statement.execute("alter system set synchronous_standby_names = '*'");
-            unused = statement.execute("select pg_reload_conf()");
-            boolean isSynchronous = false;
-            while (!isSynchronous) {
-                try (ResultSet rows =
-                        statement.executeQuery("select count(*) from pg_stat_replication where sync_state = 'sync'")) {
-                    isSynchronous = rows.next() && rows.getInt(1) == 1;
-                }
-            }
-        }
+    }
+
+    /** Starts a standby that has every commit that this server acknowledges. */
+    public PostgresServer startSynchronousStandby() throws IOException, InterruptedException, SQLException {
+        PostgresServer standby = startStandby();
+        set("synchronous_standby_names", "*");
+        await("exists (select from pg_stat_replication where sync_state = 'sync')");
         return standby;
     }
 
-    /** A standby takes over. */
+    /** Waits until this standby has replayed all commits of its primary. */
+    public void catchUpWith(PostgresServer primary) throws SQLException {
+        await("pg_last_wal_replay_lsn() >= '" + primary.select("pg_current_wal_flush_lsn()") + "'");
+    }
+
+    /** Disconnects this standby from its primary, so that a failover loses all later commits. */
+    public void stopReplication() throws SQLException {
+        set("primary_conninfo", "");
+        await("not exists (select from pg_stat_wal_receiver)");
+    }
+
+    /** Makes this standby a primary. */
     public void promote() throws IOException, InterruptedException {
-        if (run("pg_ctl", "promote").waitFor() != 0) {
-            throw new IOException("pg_ctl promote failed:\n" + log());
+        process.run(command("pg_ctl", "promote"));
+    }
+
+    /** Terminates all client sessions. The server stays up. */
+    public void endSessions() throws SQLException {
+        String unused = select("count(pg_terminate_backend(pid)) from pg_stat_activity"
+                + " where pid <> pg_backend_pid() and backend_type = 'client backend'");
+    }
+
+    private void set(String name, String value) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("alter system set " + name + " = '" + value + "'");
+            statement.execute("select pg_reload_conf()");
         }
+    }
+
+    private void await(String condition) throws SQLException {
+        while (!"t".equals(select(condition))) {
+            String unused = select("pg_sleep(0.02)");
+        }
+    }
+
+    private String select(String expression) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("select " + expression)) {
+            rows.next();
+            return rows.getString(1);
+        }
+    }
+
+    /** Returns its loopback port. */
+    public int port() {
+        return port;
     }
 
     /** The url of whichever of two servers can be written to. */
@@ -124,31 +143,11 @@ public final class PostgresServer implements AutoCloseable {
         }
     }
 
-    /** Runs one of its programs on the data, as "nobody" if this is root, which PostgreSQL refuses. */
-    private Process run(String program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        if (isRoot()) {
-            command.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"));
-        }
-        command.addAll(List.of(
-                programs.resolve(program).toString(),
-                "-D",
-                folder.resolve("data").toString()));
+    private List<String> command(String program, String... arguments) {
+        List<String> command =
+                new ArrayList<>(List.of("" + programs.resolve(program), "-D", "" + process.file("data")));
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve("log.txt").toFile()))
-                .start();
-    }
-
-    private static boolean isRoot() {
-        return System.getProperty("user.name").equals("root");
-    }
-
-    private String log() throws IOException {
-        return Files.readString(folder.resolve("log.txt"));
+        return command;
     }
 
     /** Starts it again after {@link #kill()}, on the same port. */
@@ -156,21 +155,7 @@ public final class PostgresServer implements AutoCloseable {
         List<String> arguments =
                 new ArrayList<>(List.of("-h", "127.0.0.1", "-p", "" + port, "-k", "", "-c", "fsync=off"));
         settings.forEach(each -> arguments.addAll(List.of("-c", each)));
-        Process started = run("postgres", arguments.toArray(String[]::new));
-        server = started;
-        while (!answers()) {
-            if (started.waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-                throw new IOException("PostgreSQL ended:\n" + log());
-            }
-        }
-    }
-
-    private boolean answers() {
-        try (Connection connection = connect()) {
-            return connection.isValid(0);
-        } catch (SQLException notYet) {
-            return false;
-        }
+        process.start(command("postgres", arguments.toArray(String[]::new)), url());
     }
 
     /** A new connection of the superuser. */
@@ -200,27 +185,13 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     /** Ends all of its processes at once, as if the machine had failed. */
-    public synchronized void kill() {
-        Process running = server;
-        server = null;
-        if (running != null) {
-            List<ProcessHandle> all = Stream.concat(Stream.of(running.toHandle()), running.descendants())
-                    .toList();
-            all.forEach(ProcessHandle::destroyForcibly);
-            all.forEach(each -> each.onExit().join());
-        }
+    public void kill() {
+        process.kill();
     }
 
     /** Ends it, and deletes its data. */
     @Override
-    public synchronized void close() {
-        kill();
-        try (Stream<Path> files = Files.exists(folder) ? Files.walk(folder) : Stream.empty()) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    public void close() {
+        process.close();
     }
 }

@@ -1,4 +1,4 @@
-/** The PostgreSQL of samples, tests and benchmarks. Start reading at {@link dev.reknit.samples.postgres.PostgresServer}. */
+/** The database servers of samples, tests and benchmarks. Start reading at {@link dev.reknit.samples.postgres.PostgresServer}. */
 @NullMarked
 package dev.reknit.samples.postgres;
 
