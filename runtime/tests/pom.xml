@@ -74,6 +74,7 @@
                         <include>dev.reknit.runtime.AnnotationPlacesTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.backup.BackedUpTest</include>
+                        <include>dev.reknit.runtime.config.DefaultsTest</include>
                         <include>dev.reknit.runtime.durable</include>
                         <include>dev.reknit.runtime.jmx.Copied</include>
                     </includes>

@@ -2,16 +2,20 @@ package dev.reknit.runtime;
 
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.Configured;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.Redundant;
+import dev.reknit.runtime.config.SyntheticAnnotation;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +100,9 @@ public final class Declared {
 
     /** Whether the annotation of a type is for the method alone, and not for all of a class or an interface. */
     public boolean isOfMethod(Class<? extends Annotation> type) {
+        if (type == Configured.class) {
+            return place(type) instanceof Method;
+        }
         return guards == null
                 ? MetaAnnotations.by(method, type) != null
                 : !Arrays.asList(guards.ofClass()).contains(type.getSimpleName());
@@ -103,12 +110,49 @@ public final class Declared {
 
     /** The annotation of a type that holds for the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
+        if (type == Configured.class) {
+            // It adds no policy, so no weaver records it, and a class also passes it to private and static methods.
+            A found = sought(type);
+            return found != null ? found : MetaAnnotations.by(owner, type);
+        }
         A own = method.getAnnotation(type);
         if (own == null && code != null) {
             own = code.getAnnotation(type);
         }
         boolean known = guards != null && type.getPackageName().equals(OURS) && !isAboutState(type);
         return own != null || known ? own : code == null ? sought(type) : ofClass(type);
+    }
+
+    /** Returns the attributes of a policy's annotation that are written in the code or in a rule. */
+    public Set<String> explicit(Class<? extends Annotation> type) {
+        Annotation annotation = annotation(type);
+        if (annotation == null) {
+            return Set.of();
+        }
+        Set<String> names = SyntheticAnnotation.explicit(annotation);
+        List<String> recorded = guards == null || !woven().contains(type.getSimpleName())
+                ? List.of(Guards.UNKNOWN)
+                : List.of(guards.explicit());
+        if (recorded.contains(Guards.UNKNOWN)) {
+            names.addAll(explicit(code, type));
+            names.addAll(explicit(place(type), type));
+        }
+        String prefix = type.getSimpleName() + ".";
+        recorded.stream()
+                .filter(each -> each.startsWith(prefix))
+                .forEach(each -> names.add(each.substring(prefix.length())));
+        return names;
+    }
+
+    /** Returns the written attributes of an annotation that a class, method or field bears or carries. */
+    public static Set<String> explicit(@Nullable AnnotatedElement element, Class<? extends Annotation> type) {
+        Annotation annotation = element == null ? null : MetaAnnotations.by(element, type);
+        if (element == null || annotation == null) {
+            return Set.of();
+        }
+        Set<String> names = SyntheticAnnotation.explicit(annotation);
+        names.addAll(WrittenAttributes.of(Objects.requireNonNull(MetaAnnotations.bearer(element, type)), type));
+        return names;
     }
 
     /** What counted when a class was woven in which nothing is written down. */
@@ -124,17 +168,25 @@ public final class Declared {
     }
 
     /** Redundant on a class is about its objects. */
-    private static <A extends Annotation> @Nullable A forAllMethods(Class<?> of, Class<A> type) {
-        return type == Redundant.class ? null : MetaAnnotations.by(of, type);
+    private static @Nullable AnnotatedElement forAllMethods(Class<?> of, Class<? extends Annotation> type) {
+        return type == Redundant.class || MetaAnnotations.by(of, type) == null ? null : of;
     }
 
     private <A extends Annotation> @Nullable A sought(Class<A> type) {
-        A own = MetaAnnotations.by(method, type);
-        if (own != null || !isMeantByClass()) {
-            return own;
+        AnnotatedElement place = place(type);
+        return place == null ? null : MetaAnnotations.by(place, type);
+    }
+
+    /** Finds the method or type whose annotation applies. */
+    private @Nullable AnnotatedElement place(Class<? extends Annotation> type) {
+        if (MetaAnnotations.by(method, type) != null) {
+            return method;
+        }
+        if (!isMeantByClass()) {
+            return null;
         }
         for (Class<?> each = owner; each != null; each = each.getSuperclass()) {
-            A found = each == owner ? forAllMethods(each, type) : at(each, type);
+            AnnotatedElement found = each == owner ? forAllMethods(each, type) : at(each, type);
             if (found != null) {
                 return found;
             }
@@ -152,9 +204,9 @@ public final class Declared {
         };
     }
 
-    private <A extends Annotation> @Nullable A ofInterfaces(Class<?> declaring, Class<A> type) {
+    private @Nullable AnnotatedElement ofInterfaces(Class<?> declaring, Class<? extends Annotation> type) {
         for (Class<?> each : Supertypes.interfaces(declaring)) {
-            A found = at(each, type);
+            AnnotatedElement found = at(each, type);
             if (found != null) {
                 return found;
             }
@@ -163,9 +215,9 @@ public final class Declared {
     }
 
     /** What a supertype says: of the method that this one implements, else of all. */
-    private <A extends Annotation> @Nullable A at(Class<?> above, Class<A> type) {
-        Optional<A> ofMethod =
-                Supertypes.implemented(method, above).map((AnnotatedElement each) -> MetaAnnotations.by(each, type));
+    private @Nullable AnnotatedElement at(Class<?> above, Class<? extends Annotation> type) {
+        Optional<Method> ofMethod =
+                Supertypes.implemented(method, above).filter(each -> MetaAnnotations.by(each, type) != null);
         return ofMethod.isPresent() ? ofMethod.get() : forAllMethods(above, type);
     }
 

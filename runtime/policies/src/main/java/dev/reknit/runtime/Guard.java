@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Configured;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.event.Site;
@@ -76,6 +77,11 @@ public final class Guard {
         return PolicySettings.of(annotation);
     }
 
+    /** Selects a {@linkplain Configured named configuration} for the policies passed to {@link #of} with it. */
+    public static PolicySettings<Configured> configured(String name) {
+        return policy(Configured.class).with(Configured::value, name);
+    }
+
     /**
      * A guard of the calling class.
      *
@@ -129,7 +135,7 @@ public final class Guard {
         List<Class<? extends Annotation>> known = PlanBuilder.annotations();
         Set<Class<?>> seen = new HashSet<>();
         for (PolicySettings<?> each : policies) {
-            if (!known.contains(each.type())) {
+            if (!known.contains(each.type()) && each.type() != Configured.class) {
                 throw new IllegalArgumentException("@" + each.type().getSimpleName()
                         + " is no policy for calls; allowed: "
                         + known.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));

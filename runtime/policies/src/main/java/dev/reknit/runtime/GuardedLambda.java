@@ -124,7 +124,9 @@ final class GuardedLambda implements Guarded, GuardTarget {
 
     @Override
     public List<String> order(List<String> standard) {
-        return order.isEmpty() ? standard : order;
+        return order.isEmpty()
+                ? standard
+                : order.stream().filter(standard::contains).toList();
     }
 
     @Override

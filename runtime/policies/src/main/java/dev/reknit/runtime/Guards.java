@@ -21,4 +21,10 @@ public @interface Guards {
 
     /** Those of them that are for all methods of a class or an interface, and not for this one alone. */
     String[] ofClass() default {};
+
+    /** The value of {@link #explicit} in classes woven by earlier versions. */
+    String UNKNOWN = "?";
+
+    /** The attributes that are written although they equal their defaults, such as {@code Retry.maxRetries}. */
+    String[] explicit() default UNKNOWN;
 }

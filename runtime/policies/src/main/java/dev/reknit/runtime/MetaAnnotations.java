@@ -55,6 +55,25 @@ final class MetaAnnotations {
         return null;
     }
 
+    /** Returns the element or carrier on which the annotation that {@link #by} finds is written; null if none. */
+    static @Nullable AnnotatedElement bearer(AnnotatedElement element, Class<? extends Annotation> type) {
+        return bearer(element, type, new HashSet<>());
+    }
+
+    private static @Nullable AnnotatedElement bearer(
+            AnnotatedElement element, Class<? extends Annotation> type, Set<Class<?>> seen) {
+        if (element.getDeclaredAnnotation(type) != null) {
+            return element;
+        }
+        for (Annotation each : element.getDeclaredAnnotations()) {
+            AnnotatedElement found = seen.add(each.annotationType()) ? bearer(each.annotationType(), type, seen) : null;
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
     /** A carried annotation with what the one that carries it says. */
     private static Annotation as(Annotation carrier, Annotation carried, Annotation[] all) {
         if (carried.annotationType().getName().startsWith("java.")) {

@@ -1,9 +1,12 @@
 package dev.reknit.runtime;
 
 import dev.reknit.BackedUp;
+import dev.reknit.Configured;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.config.UnreachedDurations;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.view.PolicyView;
@@ -51,6 +54,7 @@ final class PlanBuilder {
     static Plan link(Guarded method, @Nullable Class<?> type, Environment environment, Overrides configured) {
         PlanContext context = context(method, type, environment);
         tellOfMissing(method, environment);
+        selectConfiguration(context, configured);
         Set<String> elsewhere = method.leftToOverrides(type);
         Map<String, Policy> policies = new LinkedHashMap<>();
         Map<String, Annotation> inForce = new LinkedHashMap<>();
@@ -90,6 +94,35 @@ final class PlanBuilder {
                         .toList());
     }
 
+    /** Selects the method's own named configuration, else that of the object's class, else an inherited one. */
+    private static void selectConfiguration(PlanContext context, Overrides configured) {
+        Guarded method = context.method();
+        Configured named = method.annotation(Configured.class);
+        boolean own = named != null && method.isOfMethod(Configured.class);
+        for (Class<?> each = context.bean(); !own && each != null; each = each.getSuperclass()) {
+            Configured ofClass = MetaAnnotations.by(each, Configured.class);
+            if (ofClass != null) {
+                named = ofClass;
+                break;
+            }
+        }
+        Optional<String> problem = configured.select(named == null ? "" : named.value(), own);
+        if (problem.isPresent()) {
+            context.environment()
+                    .configuration()
+                    .withoutEffect(
+                            method.site(),
+                            configured,
+                            new UnreachedDurations.Found("Configured", "value", problem.get()));
+        }
+    }
+
+    private static Set<String> explicit(Guarded method, Annotation written) {
+        return method instanceof GuardedMethod
+                ? Declared.of(method.method(), method.site().owner()).explicit(written.annotationType())
+                : SyntheticAnnotation.explicit(written);
+    }
+
     /** A policy that was woven and is not found has not been configured away: somebody changed the class or the runtime. */
     private static void tellOfMissing(Guarded method, Environment environment) {
         List<String> found = factories().stream()
@@ -125,7 +158,10 @@ final class PlanBuilder {
         A written = context.method().annotation(factory.annotation());
         A annotation = written == null
                 ? null
-                : configured.apply(written, context.method().isOfMethod(factory.annotation()));
+                : configured.apply(
+                        written,
+                        context.method().isOfMethod(factory.annotation()),
+                        () -> explicit(context.method(), written));
         if (annotation == null) {
             return null;
         }

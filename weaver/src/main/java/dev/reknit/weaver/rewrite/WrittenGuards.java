@@ -8,6 +8,8 @@ import dev.reknit.weaver.select.PolicyAnnotation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Type;
 
@@ -31,12 +33,19 @@ final class WrittenGuards {
     static List<AnnotationModel> of(MethodPlan method) {
         List<Object> names = new ArrayList<>();
         List<Object> ofClass = new ArrayList<>();
+        List<Object> explicit = new ArrayList<>();
         List<AnnotationModel> all = new ArrayList<>();
         for (Applied each : method.applied()) {
             boolean attempts = each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS;
             String name = each.values().name();
             if (attempts) {
                 names.add(name);
+                for (String attribute :
+                        new TreeSet<>(each.values().written().values().keySet())) {
+                    if (each.values().isDefault(attribute)) {
+                        explicit.add(name + "." + attribute);
+                    }
+                }
             }
             if (attempts && each.source() == Applied.Source.CLASS) {
                 ofClass.add(name);
@@ -46,8 +55,11 @@ final class WrittenGuards {
             }
         }
         if (!names.isEmpty()) {
-            all.add(new AnnotationModel(
-                    GUARDS, ofClass.isEmpty() ? Map.of("value", names) : Map.of("value", names, "ofClass", ofClass)));
+            Map<String, Object> values = new TreeMap<>(Map.of("value", names, "explicit", explicit));
+            if (!ofClass.isEmpty()) {
+                values.put("ofClass", ofClass);
+            }
+            all.add(new AnnotationModel(GUARDS, values));
         }
         return all;
     }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.runtime.config.Defaults;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
@@ -14,6 +15,7 @@ import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class Configured {
     /** Nothing is configured. */
     public static final Configured NONE = new Configured(List.of());
+
+    private static final String NAMED = "Ldev/reknit/Configured;";
 
     private static final Policies POLICIES = Policies.of(Stream.of(PolicyAnnotation.values())
             .filter(each -> each.tier() == PolicyAnnotation.Tier.ATTEMPTS)
@@ -125,6 +130,9 @@ public final class Configured {
             Map<String, Object> changes = new LinkedHashMap<>();
             values(type, plan.method(), each, index).forEach((name, value) -> changes.put(name, value.value()));
             settings(type, plan.method(), each).forEach((name, setting) -> set.put(setting.key(), setting));
+            defaults(type, plan.method(), each, index)
+                    .settings()
+                    .forEach((name, setting) -> set.put(setting.key(), setting));
             inForce.add(changes.isEmpty() ? each : each.with(each.values().with(changes)));
         }
         if (set.isEmpty()) {
@@ -151,6 +159,21 @@ public final class Configured {
                 // check() tells
             }
         });
+        Map<String, Object> overrides = new LinkedHashMap<>();
+        values.forEach((name, value) -> overrides.put(name, value.value()));
+        Defaults defaults = defaults(type, method, applied, index);
+        try {
+            filled(defaults, applied.values().with(overrides), index).forEach((name, value) -> {
+                Setting by = defaults.settings().get(name);
+                values.put(
+                        name,
+                        new Value(
+                                AnnotationValues.modelled(value),
+                                by == null ? "unit conversion" : by.origin() + " " + by.key()));
+            });
+        } catch (SettingException refused) {
+            // Reported by check().
+        }
         return values;
     }
 
@@ -165,6 +188,14 @@ public final class Configured {
                         type.binaryName(), method.display(), applied.values().name() + "." + name, refused));
             }
         });
+        Defaults defaults = defaults(type, method, applied, index);
+        set.putAll(defaults.settings());
+        try {
+            changes.putAll(filled(defaults, applied.values().with(changes), index));
+        } catch (SettingException refused) {
+            found.add(problem(
+                    type.binaryName(), method.display(), applied.values().name(), refused));
+        }
         if (!changes.isEmpty()) {
             Problems asConfigured = new Problems();
             AnnotationValues values = applied.values().with(changes);
@@ -177,8 +208,44 @@ public final class Configured {
         }
     }
 
+    private Defaults defaults(ClassModel type, MethodModel method, Applied applied, ClassIndex index) {
+        Map<String, Setting> overrides = settings(type, method, applied);
+        return new Defaults(
+                applied.values().type(),
+                configuration(type, method, index),
+                name -> applied.values().isWritten(name) || overrides.containsKey(name),
+                settings::get);
+    }
+
+    /** Returns the name of a method's configuration; empty for none. */
+    private String configuration(ClassModel type, MethodModel method, ClassIndex index) {
+        Optional<Declarations.Found> found = new Declarations(type, index).find(method, NAMED);
+        for (String key : target(type, method)
+                .configurations(found.isPresent() && found.get().on() != null)) {
+            Setting setting = settings.get(key);
+            if (setting != null) {
+                return setting.value().strip();
+            }
+        }
+        return found.map(Declarations.Found::annotation)
+                .or(() -> index.annotation(type, NAMED).map(ClassIndex.OnClass::annotation))
+                .map(each -> String.valueOf(each.values().get("value")).strip())
+                .orElse("");
+    }
+
+    private static Map<String, Object> filled(Defaults defaults, AnnotationValues values, ClassIndex index) {
+        return defaults.values(
+                values::number,
+                unit -> ChronoUnit.valueOf(values.constant(unit)),
+                (name, bound) -> find(name, bound, index));
+    }
+
+    private static Target target(ClassModel type, MethodModel method) {
+        return new Target(List.of(type.binaryName()), method.name(), ConfiguredKey.parameters(method));
+    }
+
     private Map<String, Setting> settings(ClassModel type, MethodModel method, Applied applied) {
-        Target target = new Target(List.of(type.binaryName()), method.name(), ConfiguredKey.parameters(method));
+        Target target = target(type, method);
         boolean onClass = applied.source() == Applied.Source.CLASS;
         Map<String, Setting> set = new LinkedHashMap<>();
         for (Method each : applied.values().type().getDeclaredMethods()) {

@@ -46,6 +46,21 @@ class ConfiguredTest {
     }
 
     @Test
+    void defaultsAndNamedConfigurations_areCheckedWhereTheyApply() throws IOException {
+        assertThat(problems(Mirror.class, "reknit/defaults/Retry/delay=-7")).isEmpty();
+        assertThat(problems(Whole.class, "reknit/defaults/Retry/delay=-7"))
+                .singleElement()
+                .asString()
+                .contains("reknit/defaults/Retry/delay");
+        assertThat(problems(Mirror.class, "reknit/configs/a/Retry/maxRetries=-7"))
+                .isEmpty();
+        assertThat(problems(Mirror.class, "reknit/configs/a/Retry/maxRetries=-7", MIRROR + "/configuration=a"))
+                .singleElement()
+                .asString()
+                .contains("reknit/configs/a/Retry/maxRetries");
+    }
+
+    @Test
     void allowedValues_giveNoProblem() throws IOException {
         assertThat(problems(
                         Mirror.class,

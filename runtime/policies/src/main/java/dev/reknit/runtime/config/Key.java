@@ -25,6 +25,9 @@ public record Key(String type, String method, String parameters, String policy, 
     /** The policies of a method, outermost first. */
     public static final String ORDER = "order";
 
+    /** Selects the named configuration of a method or class. */
+    public static final String CONFIGURATION = "configuration";
+
     /** What stands for the whole program in {@code reknit/enabled}. */
     static final String PROGRAM = "reknit";
 
@@ -40,7 +43,10 @@ public record Key(String type, String method, String parameters, String policy, 
     /** Before what is set for the place of locks, which is looked at when that is opened. */
     private static final String LOCKS = "reknit.locks.";
 
-    private static final List<String> WHOLE = List.of(ENABLED, ORDER);
+    private static final String DEFAULTS_SYNTAX =
+            Defaults.PREFIX + "Policy/attribute, " + Defaults.CONFIGS + "<name>/Policy/attribute";
+
+    private static final List<String> WHOLE = List.of(ENABLED, ORDER, CONFIGURATION);
     private static final List<String> OWN = List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK);
 
     /** What is read before any configuration is, and so is told by system properties alone. */
@@ -66,11 +72,14 @@ public record Key(String type, String method, String parameters, String policy, 
             throw new IllegalArgumentException("is heeded as a system property only; start Java with -D" + text + "=…");
         }
         String[] parts = text.split("/", -1);
+        if (text.startsWith(Defaults.PREFIX) || text.startsWith(Defaults.CONFIGS)) {
+            return ofDefaults(parts, text.startsWith(Defaults.CONFIGS), policies);
+        }
         if (parts[0].equals(PROGRAM)) {
             List<String> known =
                     Stream.concat(OWN.stream(), OF_PROCESS.stream()).toList();
             throw new IllegalArgumentException(
-                    "not a key" + meant(text, known) + "; allowed: " + String.join(", ", OWN));
+                    "not a key" + meant(text, known) + "; allowed: " + String.join(", ", OWN) + ", " + DEFAULTS_SYNTAX);
         }
         if (parts.length < 2 || parts.length > 4 || Stream.of(parts).anyMatch(String::isBlank)) {
             throw new IllegalArgumentException(
@@ -88,6 +97,21 @@ public record Key(String type, String method, String parameters, String policy, 
                 parts.length == 4 ? parts[1] : "",
                 checked(before, policies),
                 checked(before, attribute, policies));
+    }
+
+    /** Parses a default or a key of a named configuration. Either may concern any method. */
+    private static Key ofDefaults(String[] parts, boolean named, Policies policies) {
+        String attribute = parts[parts.length - 1];
+        String before = parts[parts.length - 2];
+        if (Stream.of(parts).noneMatch(String::isBlank)) {
+            if (parts.length == (named ? 5 : 4)) {
+                return of("", "", checked(before, policies), checked(before, attribute, policies));
+            }
+            if (named && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
+                return of("", "", "", attribute);
+            }
+        }
+        throw new IllegalArgumentException("not a key; allowed: " + DEFAULTS_SYNTAX);
     }
 
     private static Key ofStore(String text) {

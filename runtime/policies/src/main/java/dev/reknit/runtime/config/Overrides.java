@@ -13,7 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Overrides {
+    /** Stands for a configuration that is not consulted, as opposed to an empty one. */
+    private static final Settings IGNORED = Settings.of(List.of());
+
     private final Settings settings;
     private final Target target;
     private final Method method;
@@ -34,6 +41,18 @@ public final class Overrides {
 
     /** Where attributes were set, by policy and attribute. */
     private final Map<String, Setting> origins = new HashMap<>();
+
+    private final List<Supplier<Optional<Overridden>>> overridden = new ArrayList<>();
+
+    /** The name of the method's configuration; empty for none. */
+    private String configuration = "";
+
+    /**
+     * A value written in an annotation that a setting replaces with a different one.
+     *
+     * @param attribute such as {@code Retry.maxRetries}
+     */
+    public record Overridden(Setting by, String attribute, String written) {}
 
     Overrides(Settings settings, Method method, Class<?> bean, Policies policies) {
         this(settings, Target.of(method, bean), method, bean, policies, (setting, by) -> {});
@@ -62,7 +81,32 @@ public final class Overrides {
 
     /** As if nothing were configured. */
     public static Overrides none(Method method, Class<?> bean) {
-        return new Overrides(Settings.of(List.of()), method, bean, Policies.of(List.of()));
+        return new Overrides(IGNORED, method, bean, Policies.of(List.of()));
+    }
+
+    /**
+     * Selects the named configuration, unless a key selects another. Call it before {@link #apply}.
+     *
+     * @param written the name that the code gives; empty for none
+     * @param onMethod whether it is given on the method itself
+     * @return the problem, if the selected configuration has no settings
+     */
+    public Optional<String> select(String written, boolean onMethod) {
+        Setting setting = settings.isEmpty() ? null : find(target.configurations(onMethod));
+        configuration = (setting == null ? written : setting.value()).strip();
+        String prefix = Defaults.CONFIGS + configuration + "/";
+        if (configuration.isEmpty()
+                || settings == IGNORED
+                || settings.sources().stream().anyMatch(each -> each.hasPrefix(prefix))) {
+            return Optional.empty();
+        }
+        List<String> known = settings.all().stream()
+                .map(Setting::key)
+                .filter(each -> each.startsWith(Defaults.CONFIGS))
+                .map(each -> each.split("/", -1)[2])
+                .toList();
+        return Optional.of("\"" + configuration + "\" has no settings; add keys such as " + prefix
+                + "Retry/maxRetries, or fix the name" + Key.meant(configuration, known));
     }
 
     /**
@@ -82,16 +126,63 @@ public final class Overrides {
      * @param onMethod whether on the method itself; if not, keys of the class concern it, too
      */
     public <A extends Annotation> @Nullable A apply(A written, boolean onMethod) {
+        return apply(written, onMethod, () -> SyntheticAnnotation.explicit(written));
+    }
+
+    /**
+     * Applies overrides to an annotation, and then defaults to the attributes that are neither written nor overridden.
+     *
+     * @param explicit gives the names of the written attributes; called only if needed
+     */
+    public <A extends Annotation> @Nullable A apply(A written, boolean onMethod, Supplier<Set<String>> explicit) {
         if (settings.isEmpty()) {
             return written;
         }
         String policy = written.annotationType().getSimpleName();
-        Setting enabled = find(target.switches(policy));
+        Setting enabled = find(target.switches(policy, configuration));
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
         Map<String, Object> changes = changes(written, policy, !onMethod);
-        return changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
+        changes.forEach((name, value) -> overridden.add(
+                () -> explicit.get().contains(name) ? overridden(written, name, value) : Optional.empty()));
+        return withDefaults(
+                changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes),
+                name -> changes.containsKey(name) || explicit.get().contains(name));
+    }
+
+    private <A extends Annotation> A withDefaults(A annotation, Predicate<String> isSet) {
+        Class<? extends Annotation> type = annotation.annotationType();
+        Defaults defaults = new Defaults(type, configuration, isSet, key -> settings.find(List.of(key)));
+        if (defaults.settings().isEmpty()) {
+            return annotation;
+        }
+        used.addAll(defaults.settings().values());
+        defaults.settings().forEach((name, setting) -> origins.put(type.getSimpleName() + '/' + name, setting));
+        Map<String, Object> values = defaults.values(
+                name -> (Long) read(annotation, name), name -> (ChronoUnit) read(annotation, name), this::load);
+        values.replaceAll((name, value) -> value instanceof List<?> elements
+                ? array(Policies.attribute(type, name).orElseThrow(), elements)
+                : value);
+        return SyntheticAnnotation.of(annotation, values);
+    }
+
+    /** Returns the written values that {@link #apply} has replaced so far. */
+    public List<Overridden> overridden() {
+        return overridden.stream().flatMap(each -> each.get().stream()).toList();
+    }
+
+    private Optional<Overridden> overridden(Annotation written, String name, Object value) {
+        String policy = written.annotationType().getSimpleName();
+        Object before = read(written, name);
+        return Optional.ofNullable(origins.get(policy + '/' + name))
+                .filter(by -> !Objects.deepEquals(before, value))
+                .map(by -> new Overridden(by, policy + "." + name, text(before)));
+    }
+
+    private static Object read(Annotation annotation, String name) {
+        return SyntheticAnnotation.read(
+                Policies.attribute(annotation.annotationType(), name).orElseThrow(), annotation);
     }
 
     private Map<String, Object> changes(Annotation written, String policy, boolean onClass) {
@@ -186,7 +277,7 @@ public final class Overrides {
      *     does not exist; it may name policies that the method does not have
      */
     public List<String> order(List<String> standard) {
-        Setting setting = settings.isEmpty() ? null : find(target.orders());
+        Setting setting = settings.isEmpty() ? null : find(target.orders(configuration));
         if (setting == null) {
             return standard;
         }

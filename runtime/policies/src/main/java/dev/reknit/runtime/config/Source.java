@@ -23,6 +23,9 @@ interface Source {
     /** Whether it has none. */
     boolean isEmpty();
 
+    /** Returns whether any key begins with a prefix. */
+    boolean hasPrefix(String prefix);
+
     /** A source of settings; of several with one key the last wins. */
     static Source of(List<Setting> settings) {
         Map<String, Setting> byKey = new LinkedHashMap<>();
@@ -72,6 +75,11 @@ interface Source {
         public boolean isEmpty() {
             return byKey.isEmpty();
         }
+
+        @Override
+        public boolean hasPrefix(String prefix) {
+            return byKey.keySet().stream().anyMatch(each -> each.startsWith(prefix));
+        }
     }
 
     /**
@@ -87,6 +95,7 @@ interface Source {
             String upper = mapped(name).toUpperCase(Locale.ROOT);
             return upper.endsWith("_ENABLED")
                     || upper.endsWith("_ORDER")
+                    || upper.endsWith("_CONFIGURATION")
                     || upper.startsWith("REKNIT_")
                     || policies.names().stream()
                             .anyMatch(each -> ("_" + upper).contains("_" + each.toUpperCase(Locale.ROOT) + "_"));
@@ -163,6 +172,13 @@ interface Source {
         @Override
         public boolean isEmpty() {
             return byName.isEmpty();
+        }
+
+        @Override
+        public boolean hasPrefix(String prefix) {
+            String wanted = mapped(prefix);
+            return byName.keySet().stream()
+                    .anyMatch(each -> mapped(each).regionMatches(true, 0, wanted, 0, wanted.length()));
         }
     }
 }

@@ -8,8 +8,11 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +39,13 @@ public final class SyntheticAnnotation implements InvocationHandler {
 
     private final Class<? extends Annotation> type;
     private final Map<String, Object> values;
+    private final Set<String> given;
 
     private record Attribute(Method method, @Nullable Object byDefault) {}
 
-    private SyntheticAnnotation(Class<? extends Annotation> type, Map<String, Object> values) {
+    private SyntheticAnnotation(Class<? extends Annotation> type, Map<String, Object> values, Set<String> given) {
         this.type = type;
+        this.given = given;
         this.values = values;
     }
 
@@ -92,7 +97,27 @@ public final class SyntheticAnnotation implements InvocationHandler {
             all.put(name, copy(value));
         });
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, new SyntheticAnnotation(type, all)));
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                new SyntheticAnnotation(type, all, Set.copyOf(given.keySet()))));
+    }
+
+    /**
+     * Returns the attributes that an annotation object shows to be set: those given to this class, and those that differ
+     * from their defaults. Reflection cannot distinguish a written default from an omitted one.
+     */
+    public static Set<String> explicit(Annotation annotation) {
+        Set<String> names = new HashSet<>();
+        if (annotation instanceof Proxy
+                && Proxy.getInvocationHandler(annotation) instanceof SyntheticAnnotation synthetic) {
+            names.addAll(synthetic.given);
+        }
+        ATTRIBUTES.get(annotation.annotationType()).forEach((name, attribute) -> {
+            if (!Objects.deepEquals(read(attribute.method(), annotation), attribute.byDefault())) {
+                names.add(name);
+            }
+        });
+        return names;
     }
 
     @Override

@@ -52,28 +52,52 @@ public record Target(List<String> types, String method, String parameters) {
     }
 
     /** The keys that may switch a policy on or off, the one that wins first. */
-    List<String> switches(String policy) {
+    List<String> switches(String policy, String configuration) {
         String own = policy + "/" + Key.ENABLED;
         List<String> keys = new ArrayList<>();
         ofMethod(own, keys);
         ofMethod(Key.ENABLED, keys);
         ofClass(own, keys);
         ofClass(Key.ENABLED, keys);
+        ofConfiguration(configuration, own, keys);
+        ofConfiguration(configuration, Key.ENABLED, keys);
         keys.add(own);
         keys.add(Key.PROGRAM + "/" + Key.ENABLED);
         if (!policy.equals("Fallback")) {
             keys.add(Key.NON_FALLBACK);
         }
+        keys.add(Defaults.PREFIX + own);
         return keys;
     }
 
     /** The keys that may set the order, the one that wins first. */
-    List<String> orders() {
+    List<String> orders(String configuration) {
         List<String> keys = new ArrayList<>();
         ofMethod(Key.ORDER, keys);
         ofClass(Key.ORDER, keys);
+        ofConfiguration(configuration, Key.ORDER, keys);
         keys.add(Key.PROGRAM + "/" + Key.ORDER);
         return keys;
+    }
+
+    /**
+     * Returns the keys that may select the named configuration, the strongest first.
+     *
+     * @param annotated whether the method selects one itself, which a key of the class does not replace
+     */
+    public List<String> configurations(boolean annotated) {
+        List<String> keys = new ArrayList<>();
+        ofMethod(Key.CONFIGURATION, keys);
+        if (!annotated) {
+            ofClass(Key.CONFIGURATION, keys);
+        }
+        return keys;
+    }
+
+    private static void ofConfiguration(String name, String what, List<String> keys) {
+        if (!name.isEmpty()) {
+            keys.add(Defaults.CONFIGS + name + "/" + what);
+        }
     }
 
     private void ofMethod(String what, List<String> keys) {

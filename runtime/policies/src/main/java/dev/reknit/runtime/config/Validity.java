@@ -31,7 +31,7 @@ public final class Validity {
             case Key.ENABLED, Key.NON_FALLBACK -> Values.flag(setting);
             case Key.ORDER -> Orders.parse(setting, policies);
             case Key.POLL -> pollNanos(setting);
-            case Key.STORE -> {}
+            case Key.STORE, Key.CONFIGURATION -> {}
             default -> {
                 Method attribute = policies.attribute(key).orElseThrow();
                 Values.parse(setting, attribute, unit -> ChronoUnit.NANOS, (name, bound) -> name);

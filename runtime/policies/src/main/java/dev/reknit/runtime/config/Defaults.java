@@ -1,0 +1,156 @@
+package dev.reknit.runtime.config;
+
+import dev.reknit.InUnit;
+import dev.reknit.runtime.time.Nanos;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies the attributes that an annotation leaves out: from a named configuration, else from {@code reknit/defaults}.
+ * The runtime and the weaver share it.
+ *
+ * <p>A duration and its unit are separate attributes, but must not come from different places. A unit set here therefore
+ * only interprets plain numbers under the same prefix, and the result is converted to the annotation's unit.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class Defaults {
+    /** The prefix of defaults for all methods. */
+    public static final String PREFIX = "reknit/defaults/";
+
+    /** The prefix of named configurations, followed by the name and a slash. */
+    public static final String CONFIGS = "reknit/configs/";
+
+    private final Class<? extends Annotation> type;
+    private final Function<String, @Nullable Setting> lookup;
+    private final Map<String, Setting> settings = new TreeMap<>();
+
+    /**
+     * Finds the settings for one use of an annotation.
+     *
+     * @param configuration the name of the method's configuration; empty for none
+     * @param isSet whether an attribute is written or overridden; called only for attributes that have a setting
+     * @param lookup finds the setting of a key
+     */
+    public Defaults(
+            Class<? extends Annotation> type,
+            String configuration,
+            Predicate<String> isSet,
+            Function<String, @Nullable Setting> lookup) {
+        this.type = type;
+        this.lookup = lookup;
+        for (Method each : type.getDeclaredMethods()) {
+            String suffix = type.getSimpleName() + "/" + each.getName();
+            Setting named = configuration.isEmpty() ? null : lookup.apply(CONFIGS + configuration + "/" + suffix);
+            Setting found = named != null ? named : lookup.apply(PREFIX + suffix);
+            if (found != null && durationsIn(each.getName()).isEmpty() && !isSet.test(each.getName())) {
+                settings.put(each.getName(), found);
+            }
+        }
+    }
+
+    /** Returns the settings that apply, by attribute. */
+    public Map<String, Setting> settings() {
+        return settings;
+    }
+
+    /**
+     * Returns the values to change, by attribute, as {@link Values#parse} gives them.
+     *
+     * @param amounts reads a duration of the annotation
+     * @param units reads a unit of the annotation
+     * @throws SettingException if a value cannot be parsed
+     */
+    public Map<String, Object> values(
+            ToLongFunction<String> amounts, Function<String, ChronoUnit> units, Values.Classes classes) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        settings.forEach((name, setting) -> {
+            InUnit unit = attribute(name).getAnnotation(InUnit.class);
+            if (unit == null) {
+                values.put(name, Values.parse(setting, attribute(name), units, classes));
+            } else {
+                values.putAll(durations(unit.value(), units.apply(unit.value()), amounts));
+            }
+        });
+        return values;
+    }
+
+    /** Converts all durations that share a unit attribute, to a finer unit if one of them needs it. */
+    private Map<String, Object> durations(String unitName, ChronoUnit current, ToLongFunction<String> amounts) {
+        Map<String, Amount> all = new LinkedHashMap<>();
+        ChronoUnit common = current;
+        for (String name : durationsIn(unitName)) {
+            Setting setting = settings.get(name);
+            all.put(name, setting == null ? new Amount(amounts.applyAsLong(name), current) : parse(setting, unitName));
+        }
+        for (ChronoUnit each : List.of(current, ChronoUnit.SECONDS, ChronoUnit.MILLIS, ChronoUnit.NANOS)) {
+            if (all.values().stream().allMatch(amount -> amount.isWholeIn(each))) {
+                common = each;
+                break;
+            }
+        }
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (Map.Entry<String, Amount> each : all.entrySet()) {
+            if (common != current || settings.containsKey(each.getKey())) {
+                values.put(each.getKey(), each.getValue().in(common));
+            }
+        }
+        if (common != current) {
+            values.put(unitName, common);
+        }
+        return values;
+    }
+
+    private Amount parse(Setting setting, String unitName) {
+        String unitKey = setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unitName;
+        Setting configured = lookup.apply(unitKey);
+        ChronoUnit unit = configured != null
+                ? Values.choice(configured, ChronoUnit.class)
+                : attribute(unitName).getDefaultValue() instanceof ChronoUnit builtIn ? builtIn : ChronoUnit.MILLIS;
+        try {
+            return new Amount(Durations.parse(setting.value(), unit, unitKey), unit);
+        } catch (IllegalArgumentException notWhole) {
+            try {
+                return new Amount(Durations.parse(setting.value(), ChronoUnit.NANOS, unitKey), ChronoUnit.NANOS);
+            } catch (IllegalArgumentException malformed) {
+                throw new SettingException(setting, notWhole);
+            }
+        }
+    }
+
+    private List<String> durationsIn(String unitName) {
+        List<String> names = new ArrayList<>();
+        for (Method each : type.getDeclaredMethods()) {
+            InUnit unit = each.getAnnotation(InUnit.class);
+            if (unit != null && unit.value().equals(unitName)) {
+                names.add(each.getName());
+            }
+        }
+        return names;
+    }
+
+    private Method attribute(String name) {
+        return Policies.attribute(type, name).orElseThrow();
+    }
+
+    /** A duration. Negative values are markers or mistakes, and stay as they are. */
+    private record Amount(long value, ChronoUnit unit) {
+        boolean isWholeIn(ChronoUnit other) {
+            return value < 0 || unit == other || Nanos.of(value, unit) % Nanos.of(1, other) == 0;
+        }
+
+        long in(ChronoUnit other) {
+            return value < 0 || unit == other ? value : Nanos.of(value, unit) / Nanos.of(1, other);
+        }
+    }
+}
