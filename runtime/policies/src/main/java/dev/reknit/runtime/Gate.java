@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * detour.
  *
  * <p>Policies are looked up when they are first needed. Where they cannot be put together, an error
- * is logged and the method runs unguarded; if a class of the runtime is missing, the call fails instead.
+ * is logged and the method runs unguarded until a later call succeeds in that; if a class of the runtime is missing,
+ * the call fails instead.
  * Safe for use by several threads.
  *
  * @hidden Linkage for woven code; not part of the API.
@@ -75,6 +76,8 @@ public final class Gate {
 
     /** The way of the class that was called first; not volatile for the same reason. */
     private Way way = Way.UNKNOWN;
+
+    private final StackReserve stack = new StackReserve();
 
     private final LaterWork laterWork = new LaterWork();
 
@@ -156,6 +159,7 @@ public final class Gate {
      * gate is quiet from now on, and no plan is made before the first failure.
      */
     private boolean isUnconfigured() {
+        stack.requireOnce();
         boolean unconfigured = Environment.current() == Environment.system() && staysQuiet();
         if (unconfigured) {
             FastPaths.open(this);
@@ -197,7 +201,10 @@ public final class Gate {
         Environment environment = Environment.current();
         WayCache taken = ways(environment);
         Way found = taken.of(self == null ? null : self.getClass()).asWanted();
-        if (environment == Environment.system() && bypass == null && isWorthKeeping(found)) {
+        if (environment == Environment.system()
+                && bypass == null
+                && !WayCache.isFailed(found)
+                && isWorthKeeping(found)) {
             FastPaths.keep(this, taken, found);
         }
         return found;
@@ -249,6 +256,7 @@ public final class Gate {
 
     /** Ways of their own for an environment. */
     WayCache waysIn(Environment environment) {
+        StackReserve.require();
         return WayCache.of(target, environment, slots);
     }
 
@@ -443,6 +451,9 @@ public final class Gate {
             @Nullable Object[] arguments,
             @Nullable Attempt body) {
         try {
+            if (failure instanceof StackOverflowError overflow) {
+                stack.requireDuring(overflow);
+            }
             Way way = taken == null ? wayOf(self) : taken;
             if (way.deferred() != null) {
                 return DeferredCall.answered(way, self, arguments, body);
@@ -459,6 +470,9 @@ public final class Gate {
         } catch (VirtualMachineError outOfSpace) {
             if (taken != null && tickets != null) {
                 taken.leave(tickets, self, arguments);
+            }
+            if (failure instanceof Detour) {
+                throw outOfSpace;
             }
             return null;
         }

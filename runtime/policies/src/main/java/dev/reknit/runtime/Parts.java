@@ -4,6 +4,7 @@ import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Providers;
+import dev.reknit.runtime.internal.TransientErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceConfigurationError;
@@ -62,6 +63,7 @@ public final class Parts {
                     parts.add(other.get());
                 }
             } catch (ServiceConfigurationError | LinkageError broken) {
+                TransientErrors.throwIfCauseOf(broken);
                 ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with(kind.getSimpleName(), broken));
             }
         }
@@ -73,6 +75,7 @@ public final class Parts {
                     .getConstructor()
                     .newInstance());
         } catch (ReflectiveOperationException missing) {
+            TransientErrors.throwIfCauseOf(missing);
             throw IncompleteRuntimeException.missing(name, missing);
         }
     }

@@ -2,8 +2,8 @@ package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Target;
-import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,15 @@ import org.jspecify.annotations.Nullable;
  * by several threads.
  */
 final class WayCache {
-    private final Optional<Guarded> method;
+    /** The plan of a way whose set-up failed and will be retried. */
+    private static final Plan FAILED = new Plan(List.of(), List::of);
+
+    private final GuardTarget guarded;
+    private final SetupFailures failures;
+
+    /** Empty until the method has been found. */
+    private volatile Optional<Guarded> method;
+
     private final Environment environment;
     private final int slots;
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
@@ -30,14 +38,19 @@ final class WayCache {
 
     private final PerClass<Way> byClass;
 
-    private WayCache(Optional<Guarded> method, Environment environment, int slots) {
+    private WayCache(GuardTarget guarded, Optional<Guarded> method, Environment environment, int slots) {
+        this.guarded = guarded;
+        this.failures = new SetupFailures(environment);
         this.method = method;
         this.environment = environment;
         this.slots = slots;
         this.byClass = new PerClass<>(environment == Environment.system()) {
             @Override
             protected Way computeValue(Class<?> type) {
-                classes.add(new WeakReference<>(type));
+                StackReserve.require();
+                if (!known().contains(type)) {
+                    classes.add(new WeakReference<>(type));
+                }
                 return lay(type);
             }
         };
@@ -49,32 +62,31 @@ final class WayCache {
      * @param slots how many slots the woven code has
      */
     static WayCache of(GuardTarget target, Environment environment, int slots) {
-        try {
-            Guarded method = target.find();
-            return new WayCache(Optional.of(slots == 0 ? method.atOnce() : method), environment, slots);
-        } catch (Exception | LinkageError failure) {
-            IncompleteRuntimeException.throwIfCauseOf(failure);
-            // Reflection fails for a class that mentions, in any method, a class that is not there.
-            environment.publish(new Event.PlanFailed(target.site(), failure));
-            return new WayCache(Optional.empty(), environment, slots);
-        }
+        return new WayCache(target, Optional.empty(), environment, slots);
+    }
+
+    /** Returns whether a way only stands in for one that could not be set up, and so must not be cached. */
+    static boolean isFailed(Way way) {
+        return way.plan() == FAILED;
     }
 
     /** The way for objects of a class; for a static method, null. */
     Way of(@Nullable Class<?> type) {
-        if (type != null) {
-            return byClass.get(type);
+        Way known = type == null ? ofStatic : byClass.get(type);
+        if (known != null && !(isFailed(known) && failures.isRetryDue())) {
+            return known;
         }
-        Way known = ofStatic;
-        if (known == null) {
-            known = layStatic();
+        if (type == null) {
+            return layStatic(known);
         }
-        return known;
+        byClass.remove(type);
+        return byClass.get(type);
     }
 
-    private synchronized Way layStatic() {
+    private synchronized Way layStatic(@Nullable Way replaced) {
         Way known = ofStatic;
-        if (known == null) {
+        if (known == null || known == replaced) {
+            StackReserve.require();
             known = lay(null);
             ofStatic = known;
         }
@@ -82,11 +94,13 @@ final class WayCache {
     }
 
     private Way lay(@Nullable Class<?> type) {
-        if (method.isEmpty()) {
-            return new Way(type, null, environment, Plan.EMPTY, slots);
-        }
-        Guarded target = method.get();
         try {
+            if (method.isEmpty()) {
+                // Reflection fails for a class that mentions, in any method, a class that cannot be loaded.
+                Guarded found = guarded.find();
+                method = Optional.of(slots == 0 ? found.atOnce() : found);
+            }
+            Guarded target = method.get();
             Plan planned = prepared.remove(key(type));
             Plan plan = planned != null ? planned : link(target, type);
             plan.activate();
@@ -94,9 +108,8 @@ final class WayCache {
             environment.planned(PlanBuilder.context(target, type, environment).status(), plan);
             return way;
         } catch (Exception | LinkageError failure) {
-            IncompleteRuntimeException.throwIfCauseOf(failure);
-            environment.publish(new Event.PlanFailed(target.site(), failure));
-            return new Way(type, target, environment, Plan.EMPTY, slots);
+            failures.add(method.map(Guarded::site).orElse(guarded.site()), failure);
+            return new Way(type, method.orElse(null), environment, FAILED, slots);
         }
     }
 
@@ -107,13 +120,19 @@ final class WayCache {
         try {
             return PlanBuilder.link(target, type, environment, configured);
         } catch (Exception | LinkageError failure) {
+            TransientErrors.throwIfCauseOf(failure);
             IncompleteRuntimeException.throwIfCauseOf(failure);
             if (!configured.isUsed()) {
                 throw failure;
             }
             Plan written = PlanBuilder.link(target, type, environment, Overrides.none(target.method(), bean));
-            environment.configuration().rejected(target.site(), configured, failure);
-            return written;
+            try {
+                // The cause may have passed meanwhile, and have had nothing to do with the configuration.
+                return PlanBuilder.link(target, type, environment, configured(target, type, environment));
+            } catch (Exception | LinkageError again) {
+                environment.configuration().rejected(target.site(), configured, failure);
+                return written;
+            }
         }
     }
 
@@ -134,7 +153,7 @@ final class WayCache {
             return this;
         }
         Guarded target = method.get();
-        WayCache renewed = new WayCache(method, environment, slots);
+        WayCache renewed = new WayCache(guarded, method, environment, slots);
         for (Class<?> each : known) {
             Overrides configured = configured(target, each, environment);
             try {

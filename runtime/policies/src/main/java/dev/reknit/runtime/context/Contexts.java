@@ -5,6 +5,7 @@ import dev.reknit.runtime.context.ContextCarrier.Restored;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Providers;
+import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +142,7 @@ public final class Contexts {
                     found.add(next);
                 }
             } catch (ServiceConfigurationError | LinkageError missing) {
+                TransientErrors.throwIfCauseOf(missing);
                 if (REPORTED.add(String.valueOf(missing.getMessage()))) {
                     ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with("ContextCarrier", missing));
                 }

@@ -11,6 +11,7 @@ public final class IncompleteRuntimeException extends IllegalStateException {
     private static final String RUNTIME =
             IncompleteRuntimeException.class.getPackageName().replaceFirst("[^.]*$", "");
     private static final String CAFFEINE = "com.github.benmanes.caffeine.cache";
+    private static final String UNINITIALIZED = "Could not initialize class ";
     private static final int MAX_CAUSES = 10;
 
     /** Matches text, because the JVM keeps only the text of the failure of a class initializer. */
@@ -42,6 +43,12 @@ public final class IncompleteRuntimeException extends IllegalStateException {
             if (name.startsWith(RUNTIME) || name.startsWith(CAFFEINE)) {
                 throw missing(name, failure);
             }
+        }
+        String text = failure instanceof NoClassDefFoundError ? String.valueOf(failure.getMessage()) : "";
+        if (text.startsWith(UNINITIALIZED + RUNTIME) || text.startsWith(UNINITIALIZED + CAFFEINE)) {
+            throw new IncompleteRuntimeException(
+                    text + ". The JVM never runs a failed initializer again. Fix the cause, and restart the process",
+                    failure);
         }
     }
 }

@@ -1,0 +1,161 @@
+package dev.reknit.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.Bulkhead;
+import dev.reknit.FailedCall;
+import dev.reknit.Fallback;
+import dev.reknit.FallbackHandler;
+import dev.reknit.Retry;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.testkit.RecordedEvents;
+import dev.reknit.testkit.ReknitTest;
+import dev.reknit.testkit.VirtualTime;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A transient error while policies are set up leaves nothing disabled. */
+class SetupErrorsTest {
+    private static final ThreadLocal<Runnable> SETUP = ThreadLocal.withInitial(() -> () -> {});
+
+    static final class Handler implements FallbackHandler<String> {
+        Handler() {
+            SETUP.get().run();
+        }
+
+        @Override
+        public String handle(FailedCall call) {
+            return "fallback";
+        }
+    }
+
+    static final class Service {
+        int attempts;
+
+        @Retry(maxRetries = 1, jitter = 0)
+        @Fallback(Handler.class)
+        String fetch() {
+            attempts++;
+            throw new IllegalStateException("down");
+        }
+
+        @Bulkhead
+        @Fallback(Handler.class)
+        static String admitted() {
+            throw new IllegalStateException("down");
+        }
+    }
+
+    /** Runs in a new JVM, where no class of the failure path is initialized yet. */
+    static final class Overflow {
+        private static int attempts;
+
+        @Retry(maxRetries = 2, jitter = 0)
+        static int walk(boolean endless) {
+            if (endless) {
+                return walk(true) + 1;
+            }
+            attempts++;
+            throw new IllegalStateException("down");
+        }
+
+        public static void main(String[] arguments) {
+            for (boolean endless : new boolean[] {true, false}) {
+                try {
+                    walk(endless);
+                } catch (StackOverflowError | IllegalStateException expected) {
+                    System.out.println(expected.getClass().getSimpleName() + " after " + attempts);
+                }
+            }
+        }
+    }
+
+    @AfterEach
+    void recover() {
+        SETUP.remove();
+    }
+
+    static Stream<String> jvms() {
+        return Boolean.getBoolean("reknit.slow")
+                ? Stream.of("228k", "256k", "512k", "1m", "4m")
+                        .flatMap(size -> Stream.of("-Xint", "-Xmixed", "-XX:-TieredCompilation")
+                                .map(mode -> "-Xss" + size + " " + mode))
+                : Stream.of("-Xss512k -Xmixed");
+    }
+
+    @ParameterizedTest
+    @MethodSource("jvms")
+    void stackOverflowAsFirstFailure_leavesRetriesWorking(String options) throws Exception {
+        List<String> command = new ArrayList<>(List.of(options.split(" ")));
+        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Overflow.class.getName()));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("StackOverflowError after 0", "IllegalStateException after 3")
+                .doesNotContain("NoClassDefFoundError", "PLAN_FAILED");
+    }
+
+    @Test
+    @ReknitTest
+    void outOfMemory_affectsOnlyThatCall(RecordedEvents events) {
+        SETUP.set(() -> {
+            throw new OutOfMemoryError("simulated");
+        });
+        assertThatThrownBy(new Service()::fetch).hasMessageMatching("simulated|down");
+        recover();
+        assertThat(new Service().fetch()).isEqualTo("fallback");
+        assertThat(events.of(Event.PlanFailed.class)).isEmpty();
+    }
+
+    @Test
+    @ReknitTest
+    void longOutage_isReportedOnce_retriedRarely_andEnds(RecordedEvents events, VirtualTime time) {
+        AtomicInteger setups = failFirst(Integer.MAX_VALUE);
+        for (int i = 0; i < 100; i++) {
+            assertThatThrownBy(new Service()::fetch).hasMessage("down");
+        }
+        assertThat(setups).hasValueLessThan(20);
+        assertThat(events.of(Event.PlanFailed.class)).hasSize(1);
+        recover();
+        time.advance(Duration.ofSeconds(1));
+        assertThat(new Service().fetch()).isEqualTo("fallback");
+    }
+
+    @Test
+    void failedSetup_isNotCachedByTheGate() {
+        failFirst(Integer.MAX_VALUE);
+        assertThatThrownBy(Service::admitted).hasMessage("down");
+        recover();
+        assertThat(Service.admitted()).isEqualTo("fallback");
+    }
+
+    @Test
+    @ReknitTest
+    void transientFailure_doesNotDiscardTheConfiguration() {
+        Reknit.configuration().set("Retry/maxRetries", "4");
+        failFirst(1);
+        Service service = new Service();
+        service.fetch();
+        assertThat(service.attempts).isEqualTo(5);
+    }
+
+    private static AtomicInteger failFirst(int times) {
+        AtomicInteger setups = new AtomicInteger();
+        SETUP.set(() -> {
+            if (setups.getAndIncrement() < times) {
+                throw new IllegalStateException("not ready");
+            }
+        });
+        return setups;
+    }
+}
