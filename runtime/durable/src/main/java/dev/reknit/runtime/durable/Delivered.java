@@ -10,55 +10,101 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
- * The journaled method that every durable class with an {@link Outbox} has besides its own: the next message of one was delivered. So recovery takes
- * out what was delivered where that was done at first.
+ * The journaled methods that record the outcomes of deliveries. Each durable class with an {@link Outbox} has them
+ * besides its own. An annotated method declares the journal entry; the static method of the same name implements it.
  */
 @Checkpointed
-final class Delivered {
+abstract class Delivered {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
-    private static final String NAME = "delivered";
-    private static final JournalGate GATE = JournalGate.of(LOOKUP, NAME, "(Ljava/lang/String;)V");
+    private static final Operation DELIVERED = Operation.of("delivered", String.class);
+    private static final Operation FAILED = Operation.of("failed", String.class);
+    private static final Operation DEAD = Operation.of("dead", String.class, String.class, String.class);
+    private static final Operation RETRIED = Operation.of("retried", String.class, String.class);
+    private static final Operation DROPPED = Operation.of("dropped", String.class, String.class);
 
     private Delivered() {}
 
-    /** Adds the method to those of a class. */
+    /** Adds the methods to those of a class. */
     static JournaledMethods addTo(JournaledMethods methods) {
-        try {
-            Method method = Delivered.class.getDeclaredMethod(NAME, String.class);
-            MethodHandle write = LOOKUP.findStatic(
-                    Delivered.class, "write", MethodType.methodType(void.class, Object.class, String.class));
-            return methods.and(method, write);
-        } catch (ReflectiveOperationException impossible) {
-            throw new AssertionError(impossible);
-        }
+        List.of(DELIVERED, FAILED, DEAD, RETRIED, DROPPED).forEach(each -> methods.and(each.method, each.call));
+        return methods;
     }
 
-    /** What the log has of it. */
     @Journaled(name = "reknit.delivered")
-    void delivered(String outbox) {
-        throw new AssertionError("stands for write, which is called for " + outbox);
+    abstract void delivered(String outbox);
+
+    static boolean delivered(Object owner, String outbox) {
+        return DELIVERED.run(owner, Outbox::removeNext, outbox);
     }
 
-    /** Takes the next message out of an outbox, as a journaled call on the object that has it. */
-    static void write(Object owner, String outbox) {
-        JournaledCall call = GATE.open(owner);
-        try {
-            StateWriter arguments = call.arguments();
-            if (arguments != null) {
-                arguments.putReference(outbox);
-                call.written();
+    @Journaled(name = "reknit.failed")
+    abstract void failed(String outbox);
+
+    static boolean failed(Object owner, String outbox) {
+        return FAILED.run(owner, Outbox::countFailure, outbox);
+    }
+
+    @Journaled(name = "reknit.dead")
+    abstract void dead(String outbox, String id, String failure);
+
+    static boolean dead(Object owner, String outbox, String id, String failure) {
+        return DEAD.run(owner, it -> it.moveToDeadLetters(id, failure), outbox, id, failure);
+    }
+
+    @Journaled(name = "reknit.retried")
+    abstract void retried(String outbox, String id);
+
+    static boolean retried(Object owner, String outbox, String id) {
+        return RETRIED.run(owner, it -> it.resolve(id, true), outbox, id);
+    }
+
+    @Journaled(name = "reknit.dropped")
+    abstract void dropped(String outbox, String id);
+
+    static boolean dropped(Object owner, String outbox, String id) {
+        return DROPPED.run(owner, it -> it.resolve(id, false), outbox, id);
+    }
+
+    private record Operation(Method method, MethodHandle call, JournalGate gate) {
+        static Operation of(String name, Class<?>... parameters) {
+            MethodType declared = MethodType.methodType(void.class, parameters);
+            try {
+                MethodHandle call = LOOKUP.findStatic(
+                        Delivered.class, name, MethodType.methodType(boolean.class, Object.class, parameters));
+                return new Operation(
+                        Delivered.class.getDeclaredMethod(name, parameters),
+                        MethodHandles.dropReturn(call),
+                        JournalGate.of(LOOKUP, name, declared.toMethodDescriptorString()));
+            } catch (ReflectiveOperationException impossible) {
+                throw new AssertionError(impossible);
             }
-            Objects.requireNonNull(DurableObject.of(owner))
-                    .type()
-                    .outbox(owner, outbox)
-                    .delivered();
-        } catch (Throwable failure) {
-            call.failed(failure);
-            throw failure;
         }
-        call.succeeded(null);
+
+        /** Changes the outbox that the first argument names, as a journaled call on its owner. */
+        boolean run(Object owner, Predicate<Outbox<?>> change, String... values) {
+            JournaledCall running = gate.open(owner);
+            boolean changed;
+            try {
+                StateWriter arguments = running.arguments();
+                if (arguments != null) {
+                    for (String each : values) {
+                        arguments.putReference(each);
+                    }
+                    running.written();
+                }
+                changed = change.test(
+                        Objects.requireNonNull(DurableObject.of(owner)).type().outbox(owner, values[0]));
+            } catch (Throwable failure) {
+                running.failed(failure);
+                throw failure;
+            }
+            running.succeeded(null);
+            return changed;
+        }
     }
 }

@@ -5,21 +5,23 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Daemons;
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the messages of one {@link Outbox}, one after the other: waits until all that the object did is safe, gives the message to the handler, and
- * writes that down as a {@link Delivered} call. The object is held as long as there are messages. Safe for use by several threads.
+ * Delivers the messages of one {@link Outbox} in order: waits until the object's changes are durable, calls the handler,
+ * and records the outcome as a {@link Delivered} call. Keeps the object reachable while messages wait. Thread-safe.
  */
 final class Delivery<T> {
     private static final long IDLE_SECONDS = 1;
@@ -30,7 +32,7 @@ final class Delivery<T> {
 
     private final Outbox<T> outbox;
     private final DurableObject owner;
-    private final WeakReference<Object> self;
+    private final Object self;
     private final String field;
     private final Environment environment;
     private final ThreadPoolExecutor thread;
@@ -40,14 +42,18 @@ final class Delivery<T> {
 
     private volatile @Nullable Thread worker;
 
-    /** How often the next message was tried in vain. For the thread alone. */
+    /** Whether a timer will resume delivery. New messages do not shorten the delay. */
+    private volatile boolean paused;
+
+    /** The failed attempts of the next message. Confined to the delivery thread. */
     private int failures;
 
     Delivery(Outbox<T> outbox, DurableObject owner, Object self, String field) {
         this.outbox = outbox;
         this.owner = owner;
-        this.self = new WeakReference<>(self);
+        this.self = self;
         this.field = field;
+        this.failures = outbox.failedAttempts();
         this.environment = owner.store().environment();
         this.thread = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
@@ -75,12 +81,25 @@ final class Delivery<T> {
         return created;
     }
 
-    /** There may be messages. */
+    /** Starts delivering, unless a delay is running. */
     void begin() {
-        Object object = self.get();
-        if (object != null && !due.getAndSet(true)) {
-            thread.execute(() -> run(object));
+        if (!paused && !due.getAndSet(true)) {
+            thread.execute(this::run);
         }
+    }
+
+    <R> R locked(Supplier<R> read) {
+        owner.lock().lock();
+        try {
+            return read.get();
+        } finally {
+            owner.lock().unlock();
+        }
+    }
+
+    /** Retries or drops a dead letter; false if there is none with this id. */
+    boolean resolve(String id, boolean retries) {
+        return retries ? Delivered.retried(self, field, id) : Delivered.dropped(self, field, id);
     }
 
     /** Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the waiting, and is kept. */
@@ -93,7 +112,7 @@ final class Delivery<T> {
         } catch (InterruptedException kept) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
-            // What is left is told.
+            // tellLeft reports the remaining messages.
         }
     }
 
@@ -105,47 +124,57 @@ final class Delivery<T> {
         }
     }
 
-    private void run(Object object) {
+    private void run() {
         worker = Thread.currentThread();
         if (environment == Environment.system()) {
-            deliverAll(object);
+            deliverAll();
             return;
         }
         try (Environment.Binding here = environment.bind()) {
-            deliverAll(object);
+            deliverAll();
         }
     }
 
-    private void deliverAll(Object object) {
+    private void deliverAll() {
         due.set(false);
         try {
             for (T next = next(); next != null; next = next()) {
-                if (!deliver(next)) {
-                    return;
-                }
-                noteDelivered(object);
+                deliver(next);
+            }
+        } catch (StoreException unavailable) {
+            if (owner.store().store().failure() == null) {
+                pause(FIRST_DELAY_NANOS);
             }
         } catch (FaultToleranceException | IllegalStateException closed) {
-            // Nothing can be written any more, and that is told by others. What is left is delivered by the next
-            // process.
-            return;
+            // The next object with this key delivers the rest.
         }
     }
 
-    /** Nothing waits for this thread, so it has time to wait for atomic methods that take long: a message whose delivery is not noted is delivered again. */
-    private void noteDelivered(Object object) {
+    private void pause(long nanos) {
+        paused = true;
+        var unused = environment.scheduler().schedule(nanos, () -> {
+            paused = false;
+            begin();
+        });
+    }
+
+    /** Outwaits long atomic calls, because a delivery that is not recorded is repeated. */
+    private static void record(Runnable outcome) {
         while (true) {
             try {
-                Delivered.write(object, field);
+                outcome.run();
                 return;
             } catch (LockTimeoutException held) {
-                // Waits anew.
+                // Keep waiting.
             }
         }
     }
 
-    /** The next message, of a call that is safe and cannot be taken back any more; null if there is none. */
+    /** Returns the next message once its call is committed and durable; null if none is due. */
     private @Nullable T next() {
+        if (paused) {
+            return null;
+        }
         long position;
         T next;
         if (!owner.lock().await()) {
@@ -168,18 +197,33 @@ final class Delivery<T> {
         return next;
     }
 
-    private boolean deliver(T message) {
+    private void deliver(T message) {
         try {
             outbox.handler().deliver(message);
-            failures = 0;
-            return true;
         } catch (Throwable failure) {
-            long delay = Math.min(LONGEST_DELAY_NANOS, FIRST_DELAY_NANOS << Math.min(failures, 10));
-            failures++;
-            environment.publish(new StoreEvent.Undelivered(
-                    owner.toString(), owner.store().toString(), field, failures, delay, failure));
-            var unused = environment.scheduler().schedule(delay, this::begin);
-            return false;
+            failed(failure);
+            return;
         }
+        failures = 0;
+        record(() -> Delivered.delivered(self, field));
+    }
+
+    private void failed(Throwable failure) {
+        int attempts = ++failures;
+        if (attempts >= outbox.maxAttempts()) {
+            String id = UUID.randomUUID().toString();
+            String reason = String.format("%.1000s", failure);
+            failures = 0;
+            record(() -> Delivered.dead(self, field, id, reason));
+            owner.store().report(StoreCode.OUTBOX_DEAD_LETTER, owner, field, id, attempts, failure);
+            return;
+        }
+        if (outbox.hasAttemptLimit()) {
+            record(() -> Delivered.failed(self, field));
+        }
+        long delay = Math.min(LONGEST_DELAY_NANOS, FIRST_DELAY_NANOS << Math.min(attempts - 1, 10));
+        pause(delay);
+        environment.publish(new StoreEvent.Undelivered(
+                owner.toString(), owner.store().toString(), field, attempts, delay, failure));
     }
 }

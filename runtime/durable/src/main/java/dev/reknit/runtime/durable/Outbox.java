@@ -11,13 +11,15 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.collections.TrackedArrayDeque;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a durable object has to tell the world: mails, messages, calls of other systems. What a {@link dev.reknit.Journaled} call adds is
- * delivered once the call is safe, in order, by a thread of the outbox's own; after a crash, too, until it was done.
+ * A transactional outbox: messages that a {@link dev.reknit.Journaled} or {@link dev.reknit.Atomic} call adds are
+ * delivered once the call is durable, in order and at least once, by a background thread.
  *
  * <pre>{@code
  * @Checkpointed
@@ -30,27 +32,37 @@ import org.jspecify.annotations.Nullable;
  *     @Journaled
  *     void place(Order order) {
  *         orders.add(order);
- *         mails.add(new Mail(order));     // sent when the order is safe; not if this call throws
+ *         mails.add(new Mail(order));     // sent when the order is durable; not if this call throws
  *     }
  * }
  * }</pre>
  *
- * <p>An outbox is in a final field of the durable object, whose constructor gives it its handler. A message is delivered when the handler
- * returns. If it throws, that is told ({@link dev.reknit.runtime.event.StoreEvent.Undelivered}), and it is given the message again after a second,
- * then after two, four and so on, up to a minute; those behind it wait. If the process goes down between the handler's end and the note of it in the
- * log, the next process delivers that one message again: never less than once. Where twice does harm, give the message a {@code UUID.randomUUID()} by
- * which its receiver knows it. Calls that recovery makes again send nothing again.
+ * <p>Keep an outbox in a final field of a durable object. A message is delivered when the handler returns. If the
+ * handler throws, it is retried after 1, 2, 4, and at most 60 seconds, and later messages wait. With an
+ * {@linkplain #Outbox(Handler, int) attempt limit}, a message that keeps failing becomes a {@link DeadLetter}.
  *
- * <p>Messages are a part of the object's state, made of what state may be made of. The handler is called without the object's lock, and may call
- * the object. Safe for use by several threads.
+ * <p>If the process or the store fails before a delivery is recorded, that message is delivered again. Give messages an
+ * id if the receiver has to deduplicate them.
+ *
+ * <p>Messages and dead letters are part of the object's state. The handler runs without the object's lock, and may call
+ * the object. Thread-safe.
  *
  * @param <T> the messages
  */
 public final class Outbox<T> implements Tracked, Saveable, Marked {
     private static final String reknit$copied = "";
-    private static final String reknit$state = "dev.reknit.runtime.durable.Outbox\n=messages Ljava/util/Queue;\n";
+    private static final String reknit$state = "dev.reknit.runtime.durable.Outbox\n=messages Ljava/util/Queue;\n"
+            + "=deadLetters Ljava/util/Queue;\n=failedAttempts Ljava/util/Queue;\n";
+    private static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final Queue<T> messages;
+    private final Queue<DeadLetter<T>> deadLetters;
+
+    /** Empty, or the count for the next message. A tracked collection rolls back without weaving; a field would not. */
+    private final Queue<Integer> failedAttempts;
+
+    @Ephemeral
+    private final transient int maxAttempts;
 
     @Ephemeral
     private final transient Handler<? super T> handler;
@@ -66,38 +78,76 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     @FunctionalInterface
     public interface Handler<T> {
         /**
-         * Does what the message is for.
+         * Delivers one message.
          *
-         * @throws Exception if that did not work; it will be tried again
+         * @throws Exception if the attempt failed
          */
         void deliver(T message) throws Exception;
     }
 
-    /** Creates an empty one. */
+    /**
+     * A message that has reached the attempt limit.
+     *
+     * @param id identifies it for {@link Outbox#retry} and {@link Outbox#drop}, also after a restart
+     * @param message the undelivered message
+     * @param attempts the number of failed attempts
+     * @param failure the class and message of the last exception, cut to 1,000 characters
+     * @param <T> the type of the message
+     */
+    public record DeadLetter<T>(String id, T message, int attempts, String failure) {}
+
+    /** Creates an outbox that retries each message until it is delivered. */
     public Outbox(Handler<? super T> handler) {
-        this.handler = Objects.requireNonNull(handler, "handler");
-        this.messages = new TrackedArrayDeque<>();
+        this(handler, UNLIMITED);
     }
 
     /**
-     * Makes one of a saved state. Called by the runtime.
+     * Creates an outbox that turns a message into a dead letter after a number of failed attempts, and continues with
+     * the next message. Attempts are counted across restarts.
+     *
+     * @param maxAttempts includes the first attempt
+     * @throws IllegalArgumentException if {@code maxAttempts} is less than 1
+     */
+    public Outbox(Handler<? super T> handler, int maxAttempts) {
+        if (maxAttempts < 1) {
+            throw new IllegalArgumentException(
+                    "maxAttempts of an Outbox is " + maxAttempts + "; use 1 or more, or omit it for no limit");
+        }
+        this.handler = Objects.requireNonNull(handler, "handler");
+        this.maxAttempts = maxAttempts;
+        this.messages = new TrackedArrayDeque<>();
+        this.deadLetters = new TrackedArrayDeque<>();
+        this.failedAttempts = new TrackedArrayDeque<>();
+    }
+
+    /**
+     * Restores a saved outbox. Called by the runtime.
      *
      * @hidden Internal; not part of the API.
      */
-    @SuppressWarnings("unchecked") // It was one when it was saved.
     public Outbox(StateReader from) {
         from.constructing(this);
-        messages = (Queue<T>) Objects.requireNonNull(from.takeReference());
+        messages = takeQueue(from);
+        deadLetters = takeQueue(from);
+        failedAttempts = takeQueue(from);
+        maxAttempts = UNLIMITED;
         handler = message -> {
             throw new RefusedCallException(
                     "The outbox has no handler. Make the field final, and let the constructor set it");
         };
     }
 
+    /** Outboxes in store format 3 have only their messages. */
+    @SuppressWarnings("unchecked") // Written by reknit$saveFinal.
+    private static <E> Queue<E> takeQueue(StateReader from) {
+        return Objects.requireNonNullElseGet((Queue<E>) from.takeReference(), TrackedArrayDeque::new);
+    }
+
     /**
-     * Has a message delivered once the journaled call that this is a part of is safe. If the call throws, there is no message.
+     * Adds a message, to be delivered once the current call is durable. A rollback of the call removes it.
      *
-     * @throws IllegalStateException if it is not called by a journaled call on the durable object that has the outbox in a final field
+     * @throws IllegalStateException outside of a journaled or atomic call, or if the outbox is not in a final field of
+     *     a durable object
      */
     public void add(T message) {
         Objects.requireNonNull(message, "message");
@@ -119,25 +169,103 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         messages.add(message);
     }
 
-    /** How many messages are not delivered yet. Of use to those who watch the program; what a journaled call does must not depend on it. */
+    /** Returns the number of messages that wait for delivery, without dead letters. For monitoring. */
     public int size() {
         return messages.size();
     }
 
-    /** The next message; null if there is none. For whoever has the object's lock, as below. */
+    /** Returns a snapshot of the dead letters, oldest first. Waits for a running call on the durable object. */
+    public List<DeadLetter<T>> deadLetters() {
+        Delivery<T> known = delivery;
+        return known == null ? List.copyOf(deadLetters) : known.locked(() -> List.copyOf(deadLetters));
+    }
+
+    /**
+     * Moves a dead letter to the end of the queue, with a new attempt count. This is a journaled call on the durable
+     * object, or part of the current call.
+     *
+     * @return false if no dead letter has this id
+     * @throws IllegalStateException if the object is released, or is still being constructed
+     */
+    public boolean retry(String id) {
+        return resolveDurably(id, true);
+    }
+
+    /**
+     * Deletes a dead letter. This is a journaled call on the durable object, or part of the current call.
+     *
+     * @return false if no dead letter has this id
+     * @throws IllegalStateException if the object is released, or is still being constructed
+     */
+    public boolean drop(String id) {
+        return resolveDurably(id, false);
+    }
+
+    private boolean resolveDurably(String id, boolean retries) {
+        Objects.requireNonNull(id, "id");
+        Delivery<T> known = delivery;
+        if (known != null) {
+            return known.resolve(id, retries);
+        }
+        if (!JournalOwner.isInReplay()) {
+            throw new RefusedCallException("Dead letter " + id + " cannot be changed: the outbox is not open."
+                    + " Keep it in a final field of a durable object, and call it after that is constructed");
+        }
+        return resolve(id, retries);
+    }
+
+    /** Returns the next message, or null. This method and those below need the object's lock. */
     @Nullable
     T next() {
         return messages.peek();
     }
 
-    /** Those that are not delivered yet. */
-    Queue<T> messages() {
-        return messages;
+    /** Returns all of the state, for a restore that must leave it as it is. */
+    List<Queue<?>> queues() {
+        return List.of(messages, deadLetters, failedAttempts);
     }
 
-    /** The next message was delivered. */
-    void delivered() {
-        messages.poll();
+    /** Removes the next message; false if there is none. */
+    boolean removeNext() {
+        if (!failedAttempts.isEmpty()) {
+            failedAttempts.remove();
+        }
+        return messages.poll() != null;
+    }
+
+    int failedAttempts() {
+        return Objects.requireNonNullElse(failedAttempts.peek(), 0);
+    }
+
+    boolean countFailure() {
+        return failedAttempts.add(failedAttempts.isEmpty() ? 1 : failedAttempts.remove() + 1);
+    }
+
+    boolean moveToDeadLetters(String id, String failure) {
+        deadLetters.add(new DeadLetter<>(id, messages.element(), failedAttempts() + 1, failure));
+        return removeNext();
+    }
+
+    boolean resolve(String id, boolean retries) {
+        for (Iterator<DeadLetter<T>> all = deadLetters.iterator(); all.hasNext(); ) {
+            DeadLetter<T> each = all.next();
+            if (each.id().equals(id)) {
+                all.remove();
+                if (retries) {
+                    add(each.message());
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean hasAttemptLimit() {
+        return maxAttempts != UNLIMITED;
+    }
+
+    int maxAttempts() {
+        return maxAttempts;
     }
 
     Handler<? super T> handler() {
@@ -150,7 +278,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         return delivery;
     }
 
-    /** The object has its saved state: what is there is delivered from now on. */
+    /** Starts delivery, after the object has been recovered. */
     void open(DurableObject owner, Object self, String field) {
         Delivery<T> opened = new Delivery<>(this, owner, self, field);
         delivery = opened;
@@ -194,7 +322,7 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$saveFinal(StateWriter to) {
-        to.putReference(messages);
+        queues().forEach(to::putReference);
     }
 
     /** @hidden Internal; not part of the API. */
@@ -208,6 +336,6 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
     /** @hidden Internal; not part of the API. */
     @Override
     public void reknit$refill(StateReader from) {
-        from.refill(messages);
+        queues().forEach(from::refill);
     }
 }

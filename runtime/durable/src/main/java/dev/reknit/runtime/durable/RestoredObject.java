@@ -43,7 +43,7 @@ final class RestoredObject implements ReplayListener {
         durable.type()
                 .outboxes()
                 .keySet()
-                .forEach(each -> spare(durable.type().outbox(self, each).messages()));
+                .forEach(each -> durable.type().outbox(self, each).queues().forEach(this::spare));
     }
 
     private EncodedCheckpoint takeAll() {

@@ -76,6 +76,11 @@ public enum StoreCode implements Condition {
             "stored objects belong to no @Checkpointed class",
             "storedClass newClass",
             "if the class was renamed or moved, add @FormerNames with the stored name before it saves anything"),
+    OUTBOX_DEAD_LETTER(
+            ERROR,
+            "outbox message moved to the dead letters",
+            "object outbox id attempts failure",
+            "fix the cause, then call retry(id) or drop(id) on the Outbox"),
     OUTBOX_NOT_DRAINED(WARN, "object released with undelivered outbox messages", "object outbox messages", ""),
     CHANGE_AFTER_CLOSE(
             ERROR,

@@ -12,6 +12,7 @@ import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -46,6 +47,19 @@ class OutboxTest {
         Letters(Outbox.Handler<String> handler) {
             super("main");
             letters = new Outbox<>(handler);
+        }
+
+        Letters(Outbox.Handler<String> handler, int maxAttempts) {
+            super("main");
+            letters = new Outbox<>(handler, maxAttempts);
+        }
+
+        @Journaled
+        void retryAll(boolean fails) {
+            letters.deadLetters().forEach(each -> letters.retry(each.id()));
+            if (fails) {
+                throw new IllegalStateException("not retried after all");
+            }
         }
 
         @Journaled
@@ -221,6 +235,95 @@ class OutboxTest {
             assertThat(told).containsExactly("letter 0", "letter 1", "letter 2");
             assertThat(world.events(StoreEvent.Noticed.class)).isEmpty();
         }
+    }
+
+    private void rejectBad(String text) {
+        told.add(text);
+        if (text.startsWith("bad")) {
+            throw new IllegalArgumentException("no such address");
+        }
+    }
+
+    private static void awaitIdle(Letters letters) {
+        Objects.requireNonNull(letters.letters.delivery()).await();
+    }
+
+    @Test
+    void newMessages_doNotShortenTheBackoff() {
+        VirtualTime time = VirtualTime.manual();
+        try (World world = new World(World.open(disk.open()), time)) {
+            Letters letters = new Letters(this::rejectBad);
+            for (int i = 0; i < 200; i++) {
+                letters.write("bad " + i, false);
+                awaitIdle(letters);
+                time.advance(Duration.ofMillis(30));
+            }
+            assertThat(told).containsExactly("bad 0", "bad 0", "bad 0");
+        }
+    }
+
+    @Test
+    void attemptLimit_countsAcrossCrashes_andUnblocksLaterMessages() {
+        for (int run = 0; run < 3; run++) {
+            World world = new World(World.open(disk.open()), VirtualTime.manual());
+            Letters letters = new Letters(this::rejectBad, 3);
+            if (run == 0) {
+                letters.write("bad", false);
+                letters.write("good", false);
+            }
+            awaitIdle(letters);
+            assertThat(world.events(StoreCode.OUTBOX_DEAD_LETTER)).hasSize(run / 2);
+            if (run == 2) {
+                assertThat(letters.letters.deadLetters())
+                        .containsExactly(new Outbox.DeadLetter<>(
+                                world.value(StoreCode.OUTBOX_DEAD_LETTER, "id"),
+                                "bad",
+                                3,
+                                "java.lang.IllegalArgumentException: no such address"));
+            }
+            world.crash(disk, NOTHING_UNSAFE_KEPT);
+        }
+        assertThat(told).containsExactly("bad", "bad", "bad", "good");
+    }
+
+    @Test
+    void deadLetters_areRetriedAndDroppedDurably() {
+        for (boolean checkpoint : new boolean[] {false, true}) {
+            World first = new World(disk);
+            Letters failing = new Letters(this::rejectBad, 1);
+            List.of("bad 0", "bad 1", "bad 2").forEach(each -> failing.write(each, false));
+            awaitEmpty(failing);
+            List<Outbox.DeadLetter<String>> dead = failing.letters.deadLetters();
+            if (checkpoint) {
+                Checkpoints.checkpoint(failing);
+            }
+            first.crash(disk, NOTHING_UNSAFE_KEPT);
+            told.clear();
+
+            World second = new World(disk);
+            Letters letters = new Letters(tell);
+            assertThatThrownBy(() -> letters.retryAll(true)).hasMessage("not retried after all");
+            assertThat(letters.letters.deadLetters()).isEqualTo(dead);
+            assertThat(letters.letters.drop(dead.get(1).id())).isTrue();
+            assertThat(letters.letters.retry(dead.get(1).id())).isFalse();
+            assertThat(letters.letters.retry(dead.get(2).id())).isTrue();
+            letters.retryAll(false);
+            awaitEmpty(letters);
+            second.crash(disk, NOTHING_UNSAFE_KEPT);
+
+            try (World third = new World(disk)) {
+                Letters recovered = new Letters(tell);
+                awaitEmpty(recovered);
+                assertThat(recovered.letters.deadLetters()).isEmpty();
+                assertThat(third.events(RecoveryEvent.Diverged.class)).isEmpty();
+            }
+            assertThat(told).containsExactly("bad 2", "bad 0");
+        }
+    }
+
+    @Test
+    void attemptLimitBelowOne_isRejected() {
+        assertThatThrownBy(() -> new Outbox<>(tell, 0)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private static Letters undeliverable() {
