@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.KeyProvider;
@@ -89,7 +90,9 @@ record Archive(BackupRepository.StoreState state, StoreView view, Moment moment)
         CRC32C there = new CRC32C();
         CRC32C here = new CRC32C();
         store.read(from, (position, type, data) -> {
-            if (position <= view.durable() && type != RecordType.OBJECTS) {
+            if (position <= view.durable()
+                    && type != RecordType.OBJECTS
+                    && !(type == RecordType.COMMIT && CommitRecord.read(data).has(CommitRecord.PARTLY_ERASED))) {
                 compared.set(Math.toIntExact(position - from));
                 there.update(data);
             }

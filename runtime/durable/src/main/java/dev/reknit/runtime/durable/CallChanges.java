@@ -61,6 +61,11 @@ final class CallChanges implements ChangedObjects {
         return changed;
     }
 
+    /** Reads the entries of a call that is about to commit. */
+    void readForCommit(UndoLog log, int from) {
+        boolean unused = read(Origin.OTHER_CODE, log, from);
+    }
+
     /** A journaled call has returned within another one on the object. */
     void readInner(UndoLog log, int from) {
         if (read(Origin.JOURNALED_CALL, log, from)) {

@@ -161,11 +161,13 @@ final class ChangedParts implements ChangedObjects {
         unsorted = List.of();
     }
 
-    /** Has all that was changed written. */
-    void writeTo(GraphEncoding encoding) {
+    /** Encodes the changes; with {@code keepsOrder}, so that small hash tables recover their iteration order. */
+    void writeTo(GraphEncoding encoding, boolean keepsOrder) {
         sort();
         if (objects != null) {
-            objects.replaceAll((object, keys) -> BinOrder.takeChanged(object) ? ALL_KEYS : keys);
+            if (keepsOrder) {
+                objects.replaceAll((object, keys) -> BinOrder.takeChanged(object) ? ALL_KEYS : keys);
+            }
             objects.forEach((object, keys) -> {
                 if (keys == ALL_KEYS) {
                     encoding.changed(object);

@@ -6,6 +6,9 @@ enum CheckpointReason {
     EVERY,
     /** So much time has passed since a change. */
     INTERVAL,
+
+    /** The redo records since the last one have reached their limit. */
+    LOG_SIZE,
     /** An event that it was to be written on. */
     EVENT,
     /** The program, or an operator, asked for it. */

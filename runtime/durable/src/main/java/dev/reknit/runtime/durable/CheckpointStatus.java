@@ -53,6 +53,6 @@ public record CheckpointStatus(
                 measures.failures(),
                 measures.last(),
                 measures.longestPauseNanos(),
-                durable.journal().last());
+                durable.log().last());
     }
 }

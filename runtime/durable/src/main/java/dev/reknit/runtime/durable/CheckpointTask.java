@@ -5,7 +5,7 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.event.CheckpointEvent;
-import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.SnapshotOutput;
 import dev.reknit.runtime.time.Clock;
@@ -186,11 +186,17 @@ final class CheckpointTask {
     }
 
     private boolean takeChanges() {
-        store.store().hasten(durable.journal().last()); // It is written while the state is encoded.
-        if (!unsaved.look(isLast()) && !needed && durable.measures().changes() == 0) {
+        store.store().hasten(durable.log().last()); // It is written while the state is encoded.
+        RedoJournal effects = durable.effects();
+        boolean logsFirst =
+                effects != null && effects.backsFiles() && store.store().failure() == null;
+        if (!unsaved.look(isLast(), logsFirst) && !needed && durable.measures().changes() == 0) {
             return false;
         }
-        Journal journal = durable.journal();
+        if (effects != null && logsFirst) {
+            position = effects.flushForFile();
+        }
+        ObjectLog journal = durable.log();
         changes = durable.measures().takeChanges();
         ChangedParts taken = unsaved.take();
         changed = taken;
@@ -198,12 +204,14 @@ final class CheckpointTask {
         durable.triggers().taken();
         durable.takenBackParts().checkpointTaken();
         base = mayBuildOn(durable.base(), taken);
-        EncodedCheckpoint encoded = encode(taken);
+        EncodedCheckpoint encoded = encode(taken, logsFirst);
         durable.referred().save(false);
         long root = encoded.root();
-        position = store.store().isArchived() && store.store().failure() == null
-                ? LoggedCheckpoints.appendCopy(durable, encoded)
-                : Math.max(journal.last(), store.store().durable());
+        if (!logsFirst) {
+            position = store.store().isArchived() && store.store().failure() == null
+                    ? LoggedCheckpoints.appendCopy(durable, encoded)
+                    : Math.max(journal.last(), store.store().durable());
+        }
         header = new CheckpointHeader(
                 durable.identity(),
                 journal.number(),
@@ -236,15 +244,23 @@ final class CheckpointTask {
         return chain == null || chain.size() > MOST_INCREMENTS ? null : last;
     }
 
-    private EncodedCheckpoint encode(ChangedParts taken) {
+    private EncodedCheckpoint encode(ChangedParts taken, boolean isInLog) {
+        long lastLogged = unsaved.table().last();
         GraphEncoding encoding = GraphEncoding.forFile(unsaved.table(), records, base == null, durable.lock());
         written = encoding.written();
         long root = encoding.root(self);
         if (base != null) {
-            taken.writeTo(encoding);
+            taken.writeTo(encoding, true);
         }
         encoding.finish();
-        unsaved.taken(written, encoding.look(records.objects()), base == null);
+        if (base == null) {
+            unsaved.volume().stateBytes(records.bytes());
+        }
+        if (isInLog) {
+            unsaved.takenAfterLog(written, encoding.look(records.objects()), lastLogged);
+        } else {
+            unsaved.taken(written, encoding.look(records.objects()), base == null);
+        }
         return new EncodedCheckpoint(records, encoding, root, base == null ? 0 : base.position());
     }
 

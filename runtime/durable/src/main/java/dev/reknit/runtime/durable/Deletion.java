@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordEraser;
@@ -97,6 +98,9 @@ final class Deletion implements RecordEraser {
     public @Nullable ByteBuffer remains(long position, int type, ByteBuffer data) {
         if (type == RecordType.OBJECTS) {
             return CheckpointDirectory.without(identities, position, data);
+        }
+        if (type == RecordType.COMMIT) {
+            return CommitRecord.erase(data, object -> position < numbers.getOrDefault(object, 0L));
         }
         if (type == RecordType.RUN || type == RecordType.UNIT || type == RecordType.LIFETIMES) {
             return null; // Nothing of an object is in them but its number.

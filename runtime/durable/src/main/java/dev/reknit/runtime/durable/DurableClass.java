@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param keep how many checkpoints are kept
  * @param classes the names of the classes that the state may have objects of
  * @param reflects whether the weaver has seen that its methods lead to writes by reflection
+ * @param logsEffects whether its journaled calls write redo records, rather than commands
  * @param outboxes read the fields that have one, by their names
  * @param key reads the key; null if there is none
  */
@@ -48,12 +49,15 @@ record DurableClass(
         OnDivergence onDivergence,
         Set<String> classes,
         boolean reflects,
+        boolean logsEffects,
         JournaledMethods methods,
         Map<String, MethodHandle> outboxes,
         @Nullable MethodHandle key) {
 
     /** The constant by which the weaver says so. */
     private static final String REFLECTS = "reknit$reflects";
+
+    private static final String EFFECTS = "reknit$effects";
 
     /**
      * Reads them.
@@ -87,8 +91,8 @@ record DurableClass(
                 said.recover(),
                 said.onDivergence(),
                 names(type, classes),
-                Stream.of(type.getDeclaredFields())
-                        .anyMatch(each -> each.getName().equals(REFLECTS)),
+                hasMarker(type, REFLECTS),
+                hasMarker(type, EFFECTS),
                 outboxes.isEmpty() ? methods : Delivered.addTo(methods),
                 outboxes,
                 key(lookup));
@@ -100,6 +104,11 @@ record DurableClass(
         names.remove("");
         names.add(type.getName());
         return Set.copyOf(names);
+    }
+
+    private static boolean hasMarker(Class<?> type, String name) {
+        return Stream.of(type.getDeclaredFields())
+                .anyMatch(each -> each.getName().equals(name));
     }
 
     private static long nanos(Duration unit, long count) {

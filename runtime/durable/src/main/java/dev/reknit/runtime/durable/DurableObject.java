@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
@@ -8,6 +9,7 @@ import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.Answer;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.HeldLocks;
@@ -54,6 +56,10 @@ final class DurableObject implements JournalOwner {
     private final Identity identity;
     private final DurableStore store;
     private final Journal journal;
+
+    /** Null if the object logs commands. */
+    private @Nullable RedoJournal redo;
+
     private final StateTypes types;
     private final Triggers triggers;
     private final Measures measures;
@@ -91,8 +97,8 @@ final class DurableObject implements JournalOwner {
     /** How many calls have ended within calls on other objects that go on. */
     private final AtomicInteger unsettled = new AtomicInteger();
 
-    /** How many calls the log had of it when it was recovered. */
-    private volatile long callsAtBeginning;
+    /** Whether one of those calls has no {@link Compensation}. */
+    private boolean uncompensated;
 
     /** Whether it has what was saved with another object, and is in no checkpoint of its own yet. */
     private volatile boolean tookOver;
@@ -147,6 +153,7 @@ final class DurableObject implements JournalOwner {
                 : StateTypes.of(type.type().getClassLoader(), type.classes(), new References(this));
         this.triggers = new Triggers(this, store.environment());
         this.unsaved = new UnsavedState(this);
+        this.redo = known == null && type.logsEffects() ? new RedoJournal(this) : null;
     }
 
     /** That of an object; null if it is not durable. */
@@ -185,8 +192,9 @@ final class DurableObject implements JournalOwner {
                 return;
             }
             boolean comesBack = store.hasAnythingOf(this);
+            Recovery recovery = new Recovery(this, self);
             UndoLog.apart(() -> {
-                new Recovery(this, self).run();
+                recovery.run();
                 if (comesBack) {
                     Settling.recovered(self);
                 }
@@ -199,9 +207,12 @@ final class DurableObject implements JournalOwner {
             if (acts) {
                 store.noteFormerNames(this, past);
             }
+            if (acts && redo != null && recovery.hasReplayed()) {
+                supersedeCommands(redo);
+            }
             state = State.READY;
             journal.open();
-            callsAtBeginning = journal.calls();
+
             if (acts) {
                 type.outboxes().keySet().forEach(each -> type.outbox(self, each).open(this, self, each));
             }
@@ -217,12 +228,24 @@ final class DurableObject implements JournalOwner {
         }
     }
 
+    /** Commits the whole state after a replay, so that the commands never run again. */
+    private void supersedeCommands(RedoJournal effects) {
+        unsaved.renewed();
+        try {
+            effects.flush();
+            store.store().awaitDurable(log().last());
+        } catch (StateCaptureException unsaveable) {
+            store.failed(this, unsaveable); // The commands stay in the log, and journaled calls fail with this reason.
+        }
+    }
+
     @Override
     public void committed(UndoLog log, int from, boolean settled) {
         if (!settled) {
+            uncompensated = hasUncompensatedChanges() || !log.isCommitted();
             unsettled.incrementAndGet();
         }
-        if (unsaved.committed(log, from)) {
+        if (redo != null && log.isCommitted() ? redo.lastCallChanged() : unsaved.committed(log, from)) {
             logIfDoubted(log, settled);
             earlyReads.changed();
             if (unsaved.isOnlyHere()) {
@@ -280,6 +303,7 @@ final class DurableObject implements JournalOwner {
     /** Is the place of the primary of some replicas. Called before others know the object. */
     void lead(ReplicaSet all) {
         replicas = all;
+        redo = null;
     }
 
     /** Null if the object has none. */
@@ -428,7 +452,7 @@ final class DurableObject implements JournalOwner {
     /** A journaled call goes by its entry, which says the same when it is made again. */
     @Override
     public boolean restoresArguments() {
-        return unsaved.unmarked().mayBeAny() && !JournalOwner.isInCall();
+        return unsaved.unmarked().mayBeAny() && !JournalOwner.isInCommand();
     }
 
     @Override
@@ -495,6 +519,11 @@ final class DurableObject implements JournalOwner {
         return unsettled.get() == 0;
     }
 
+    /** Returns whether such a call may roll back changes without naming the restored parts. */
+    boolean hasUncompensatedChanges() {
+        return uncompensated && !isSettled();
+    }
+
     @Override
     public void takenBack() {
         unsaved.takenBack();
@@ -541,7 +570,7 @@ final class DurableObject implements JournalOwner {
             return false;
         }
         try {
-            if (used || journal.calls() > callsAtBeginning || tookOver) {
+            if (used || calls() > 0 || tookOver) {
                 return false;
             }
             to.referring.addAll(referring);
@@ -716,6 +745,20 @@ final class DurableObject implements JournalOwner {
         return journal;
     }
 
+    ObjectLog log() {
+        return journal.log();
+    }
+
+    /** Returns how many journaled calls have returned since the object was constructed. */
+    long calls() {
+        return redo == null ? journal.calls() : redo.calls();
+    }
+
+    @Override
+    public @Nullable RedoJournal effects() {
+        return redo;
+    }
+
     InstanceLock lock() {
         return lock;
     }
@@ -788,6 +831,9 @@ final class DurableObject implements JournalOwner {
     /** What the next checkpoint may build on. */
     void buildOn(@Nullable StoredCheckpoint generation) {
         base = generation;
+        if (generation != null && generation.header().isFull()) {
+            unsaved.volume().stateBytes(generation.snapshot().bytes());
+        }
     }
 
     @Override

@@ -34,7 +34,7 @@ final class DurableParts extends StateParts {
 
     @Override
     protected boolean isInJournaledCall() {
-        return JournalOwner.isInCall();
+        return JournalOwner.isInCommand();
     }
 
     @Override

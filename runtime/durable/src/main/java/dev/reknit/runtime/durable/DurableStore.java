@@ -226,7 +226,7 @@ final class DurableStore implements Viewed {
         CheckpointDirectory.Entry entry = directory.find(durable.identity());
         if (entry == null ? !past.isEmpty() : !entry.formerNames().containsAll(past)) {
             CheckpointDirectory.Entry before = resolver.entry(durable.identity());
-            long number = before == null ? durable.journal().number() : before.number();
+            long number = before == null ? durable.log().number() : before.number();
             long unused =
                     directory.enter(store, durable.identity(), new CheckpointDirectory.Entry(number, past, List.of()));
         }
@@ -279,7 +279,7 @@ final class DurableStore implements Viewed {
 
     private void pruneLog(DurableObject durable, @Nullable StoredCheckpoint oldest) {
         if (oldest != null) {
-            durable.journal().forgetBefore(oldest.position());
+            durable.log().forgetBefore(oldest.position());
         }
         long needed = checkpointIndex.neededFrom(index, settled());
         units.carry(needed, Durables.of(environment)::known);
@@ -291,7 +291,7 @@ final class DurableStore implements Viewed {
     private long settled() {
         long end = store.durable() + 1;
         for (DurableObject each : claims.all()) {
-            long from = each.journal().unsettledFrom();
+            long from = each.log().unsettledFrom();
             end = from == 0 ? end : Math.min(end, from);
         }
         return end;

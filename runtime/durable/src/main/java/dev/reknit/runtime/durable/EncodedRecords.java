@@ -1,7 +1,9 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.journal.CommitRecord;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +31,21 @@ final class EncodedRecords implements RecordSink {
             sum += each.length;
         }
         return sum;
+    }
+
+    /** Returns their length as the chunks of a redo record. */
+    long chunkBytes() {
+        long sum = 0;
+        for (int i = 0; i < records.size(); i++) {
+            sum += CommitRecord.chunkBytes(records.get(i).length);
+        }
+        return sum;
+    }
+
+    void putChunks(ByteBuffer to) {
+        for (int i = 0; i < records.size(); i++) {
+            CommitRecord.putChunk(to, types.get(i), records.get(i), records.get(i).length);
+        }
     }
 
     void forEach(Taker to) {

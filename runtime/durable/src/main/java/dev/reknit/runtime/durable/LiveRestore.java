@@ -54,7 +54,7 @@ final class LiveRestore {
                                 first,
                                 each + " is not being saved: it was released or not recovered, or its store has ended");
                     }
-                    store.store().awaitDurable(each.journal().last());
+                    store.store().awaitDurable(each.log().last());
                 }
                 List<PastState> states = find();
                 if (known.size() == locked.size()) {
@@ -173,7 +173,7 @@ final class LiveRestore {
                         Objects.requireNonNull(known.get(each)).durable()))
                 .toList();
         objects.forEach(RestoredObject::savePresent);
-        RestorePoint undo = new RestorePoint(Instant.now(), first.journal().last());
+        RestorePoint undo = new RestorePoint(Instant.now(), first.log().last());
         long position;
         try {
             for (int i = 0; i < states.size(); i++) {

@@ -44,7 +44,7 @@ final class LoggedCheckpointUndo extends Undo {
     /** The checkpoint may have changes of the call that has failed, which must not come back once its caller knows. */
     private static void awaitMark(DurableObject durable) {
         try {
-            durable.store().store().awaitDurable(durable.journal().last());
+            durable.store().store().awaitDurable(durable.log().last());
         } catch (StoreException ended) {
             // It tells so itself, and refuses every call from now on.
         }

@@ -2,10 +2,11 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.StateTypes;
-import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.LoggedPart;
+import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
@@ -13,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,15 @@ final class LoggedCheckpoints implements RecordReader {
     /** The last record of the log whose effect is in the state. */
     private long position;
 
-    /** Of the newest one; null if there was none that fits. */
-    private @Nullable CheckpointHeader header;
+    /** The number of the object in the newest state that was applied; 0 if none was. */
+    private long root;
+
+    private long hash;
+    private long calls;
+    private long bytes;
+
+    /** The position of the first commit that cannot be applied, since its base is missing; 0 if there is none. */
+    private long gap;
 
     /** A record, which may be in several pieces. */
     private record Part(int type, List<byte[]> pieces) {
@@ -68,7 +77,7 @@ final class LoggedCheckpoints implements RecordReader {
     }
 
     private static long append(DurableObject durable, EncodedCheckpoint taken, @Nullable CheckpointStamp stamp) {
-        Journal journal = durable.journal();
+        ObjectLog journal = durable.log();
         CheckpointHeader header = new CheckpointHeader(
                 durable.identity(),
                 journal.declared(),
@@ -100,9 +109,28 @@ final class LoggedCheckpoints implements RecordReader {
 
     @Override
     public void read(long at, int type, ByteBuffer data) {
-        if (logged == null || type != RecordType.CHECKPOINT || at > logged.lastCheckpoint()) {
+        if (logged == null || at > logged.last()) {
             return;
         }
+        if (type == RecordType.COMMIT && logged.isTrueAt(at)) {
+            readCommit(at, CommitRecord.read(data), logged);
+        } else if (type == RecordType.CHECKPOINT) {
+            readPart(at, data, logged);
+        }
+    }
+
+    private void readCommit(long at, CommitRecord commit, LoggedObject logged) {
+        for (CommitRecord.Section each : commit.sections()) {
+            if (each.object() == logged.number() && each.isInline() && advance(at, each.base(), true)) {
+                each.forEach((type, record, length) -> apply(type, record));
+                root = each.root();
+                hash = each.hash();
+            }
+            calls += each.object() == logged.number() && commit.isOfCall() && gap == 0 ? 1 : 0;
+        }
+    }
+
+    private void readPart(long at, ByteBuffer data, LoggedObject logged) {
         LoggedPart part = LoggedPart.read(data);
         if (part.object() != logged.number()) {
             return;
@@ -118,23 +146,39 @@ final class LoggedCheckpoints implements RecordReader {
             parts.add(new Part(part.type(), new ArrayList<>(List.of(bytes))));
         }
         if (part.isLast() && logged.isTrueAt(at) && !logged.isUndecided(at)) {
-            take(at);
+            take(at, part.ofUnit());
         }
     }
 
-    private void take(long at) {
+    private void take(long at, boolean isCommit) {
         CheckpointHeader taken =
                 CheckpointHeader.read(ByteBuffer.wrap(parts.get(0).bytes()));
-        if (taken.isFull()) {
+        if (advance(at, taken.base(), isCommit)) {
+            parts.subList(1, parts.size()).forEach(each -> apply(each.type, each.bytes()));
+            root = taken.root();
+            hash = taken.hash();
+        }
+    }
+
+    /** Moves on to a record; returns false if the state that it builds on is damaged or missing. */
+    private boolean advance(long at, long base, boolean isCommit) {
+        if (base == 0) {
             decoding = new GraphDecoding(types);
-        } else if (taken.base() > position) {
-            return; // The one that it builds on is damaged or missing, which was told.
+            gap = 0;
+            bytes = 0;
+        } else if (base > position) {
+            if (gap == 0 && isCommit && !Objects.requireNonNull(logged).hasAborted()) {
+                gap = at;
+            }
+            return false;
         }
-        for (Part each : parts.subList(1, parts.size())) {
-            decoding.record(each.type, each.bytes());
-        }
-        header = taken;
         position = at;
+        return true;
+    }
+
+    private void apply(int type, byte[] record) {
+        bytes += record.length;
+        decoding.record(type, record);
     }
 
     GraphDecoding decoding() {
@@ -145,8 +189,28 @@ final class LoggedCheckpoints implements RecordReader {
         return position;
     }
 
-    @Nullable
-    CheckpointHeader header() {
-        return header;
+    /** Returns whether any record was applied. */
+    boolean isAny() {
+        return root != 0;
+    }
+
+    long root() {
+        return root;
+    }
+
+    long hash() {
+        return hash;
+    }
+
+    long calls() {
+        return calls;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long gap() {
+        return gap;
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.durable.ObjectHistory.Recipe;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordReader;
@@ -47,6 +48,20 @@ final class PastState {
                 ahead.remove();
             }
         }
+    }
+
+    /** Takes the object's section of a redo record, if the state includes it. */
+    void readCommit(long position, CommitRecord.Section section) {
+        if (ahead.isEmpty() || position != ahead.element().first()) {
+            return;
+        }
+        ahead.remove();
+        header = new CheckpointHeader(
+                object().identity(), section.object(), section.hash(), section.root(), section.base(), false, 0, 0);
+        if (header.isFull()) {
+            values.clear();
+        }
+        section.forEach((type, bytes, length) -> take(false, false, type, ByteBuffer.wrap(bytes)));
     }
 
     private void take(boolean isHeader, boolean goesOn, int type, ByteBuffer data) {

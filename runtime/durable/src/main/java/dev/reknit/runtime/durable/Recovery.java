@@ -46,6 +46,10 @@ final class Recovery implements ReplayListener {
     private LongFunction<@Nullable Object> objects = number -> null;
 
     private long entries;
+    private boolean replayed;
+
+    /** How many calls were recovered from redo records. */
+    private long redone;
 
     /** The file that the object has got its state from; null if none. */
     private @Nullable StoredCheckpoint loaded;
@@ -68,7 +72,8 @@ final class Recovery implements ReplayListener {
 
         try {
             ReplayResult result = loadAndReplay();
-            if (loaded == null && result.entries() == 0) {
+            replayed = result.entries() > 0;
+            if (!isFilled && result.entries() == 0) {
                 durable.unsaved().constructed();
             }
             tell(loaded, result, environment.clock().nanoTime() - start);
@@ -106,7 +111,7 @@ final class Recovery implements ReplayListener {
         long known = loaded == null ? 0 : loaded.header().number();
         ReplayResult result = durable.journal()
                 .resume(self, logged == null ? known : logged.number(), position, hash, durable.types(), objects, this);
-        position = Math.max(position, durable.journal().last());
+        position = Math.max(position, durable.log().last());
         hash = durable.journal().hash();
         return result;
     }
@@ -153,8 +158,9 @@ final class Recovery implements ReplayListener {
             LoggedCheckpoints newer =
                     new LoggedCheckpoints(logged, durable.types(), new GraphDecoding(durable.types()), 0);
             newer.read(store.index(), store.store());
-            if (newer.header() != null) {
-                fill(newer, newer.header(), null);
+            checkNoGap(newer);
+            if (newer.isAny()) {
+                fill(newer, null);
             }
         }
         return null;
@@ -190,23 +196,45 @@ final class Recovery implements ReplayListener {
         LoggedCheckpoints newer =
                 new LoggedCheckpoints(logged(generation), durable.types(), decoding, generation.position());
         newer.read(store.index(), store.store());
-        fill(newer, newer.header() == null ? generation.header() : newer.header(), generation);
+        checkNoGap(newer);
+        durable.unsaved().volume().stateBytes(chain.get(0).snapshot().bytes());
+        fill(newer, generation);
         return true;
     }
 
-    private void fill(LoggedCheckpoints newest, CheckpointHeader header, @Nullable StoredCheckpoint file) {
+    private void checkNoGap(LoggedCheckpoints newer) {
+        if (newer.gap() != 0 && !isGivenUp(newer.gap())) {
+            throw new StateReadException(
+                    "the commit at position " + newer.gap() + " builds on a checkpoint that is damaged or missing."
+                            + " Find the file with \"reknit verify\", and restore it from a backup. To continue from the older state and"
+                            + " lose the later changes, start with reknit.store.<name>.giveUp = " + newer.gap());
+        }
+    }
+
+    /** Returns whether commands were replayed. */
+    boolean hasReplayed() {
+        return replayed;
+    }
+
+    private void fill(LoggedCheckpoints newest, @Nullable StoredCheckpoint file) {
         GraphDecoding decoding = newest.decoding();
-        decoding.fill(self, header.root());
+        decoding.fill(
+                self,
+                file == null || newest.isAny() ? newest.root() : file.header().root());
         objects = decoding::find;
         tellCollapsed(decoding.collapsed());
         tellUnknown(decoding.unknownFields());
         tellFinal(decoding.differingFinalFields());
         position = newest.position();
         isFilled = true;
-        hash = header.hash();
-        if (decoding.know(durable.unsaved().table()) && (file == null || !file.isUnderFormerName())) {
+        hash = file == null || newest.isAny() ? newest.hash() : file.header().hash();
+        redone = newest.calls();
+        durable.unsaved().volume().add(newest.calls(), newest.bytes());
+        if (decoding.know(durable.unsaved().table())
+                && newest.gap() == 0
+                && (file == null || !file.isUnderFormerName())) {
             durable.buildOn(file);
-            durable.unsaved().begin(position, newest.header() != null);
+            durable.unsaved().begin(position, newest.isAny());
         }
     }
 
@@ -257,7 +285,7 @@ final class Recovery implements ReplayListener {
                     durable.toString(),
                     store.toString(),
                     from == null ? 0 : from.snapshot().number(),
-                    result.entries(),
+                    redone + result.entries(),
                     result.diverged(),
                     nanos));
         }

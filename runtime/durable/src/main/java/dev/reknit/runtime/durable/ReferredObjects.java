@@ -68,7 +68,7 @@ final class ReferredObjects {
         for (var next = ahead.poll(); next != null; next = ahead.poll()) {
             DurableObject each = next.getKey();
             if (each.saveConstructed()) {
-                positions.merge(each.store(), each.journal().last(), Math::max);
+                positions.merge(each.store(), each.log().last(), Math::max);
                 ahead.addAll(each.referred().take().entrySet());
             } else {
                 inCalls.put(each, next.getValue());

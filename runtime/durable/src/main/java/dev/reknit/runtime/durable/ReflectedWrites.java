@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.encoding.Audit;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -60,7 +61,8 @@ final class ReflectedWrites {
 
     /** One in the log is. A scope may be open of whose writes nobody knows yet, so what is found proves nothing. */
     void beforeLogged() {
-        if (isSuspect() || calls != state.durable().journal().calls()) {
+        boolean isOnlyCall = state.durable().effects() != null && !state.isOnlyHere() && HeldLocks.current() == null;
+        if (isSuspect() || (calls != state.durable().calls() && !isOnlyCall)) {
             auditNowOrLater(isSuspect() ? ALL : TINY, state::found);
         }
     }
@@ -108,7 +110,7 @@ final class ReflectedWrites {
         Audit audit = new Audit(state.table(), self);
         boolean done = goOn(audit, ALL, most, found);
         work = done ? audit.work() : most + 1;
-        calls = done ? state.durable().journal().calls() : calls;
+        calls = done ? state.durable().calls() : calls;
         return done;
     }
 

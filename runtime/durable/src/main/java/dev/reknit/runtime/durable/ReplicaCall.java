@@ -225,7 +225,7 @@ final class ReplicaCall {
             Source source = given.hasParts() ? Source.PRIMARY : alignment.prepare(next);
             @Nullable Object[] own = given.hasParts() ? given.moveTo(next) : arguments;
             long took = now() - began;
-            long written = durable.journal().last();
+            long written = durable.log().last();
             promote(next);
             boolean stays = false;
             try {
@@ -255,7 +255,7 @@ final class ReplicaCall {
     private void reinstate(Replica former, long written) {
         Replica tried = replicas.primary();
         replicas.exchange(former);
-        if (durable.journal().last() != written) {
+        if (durable.log().last() != written) {
             tried.fallBehind();
             durable.unsaved().renewed();
         }

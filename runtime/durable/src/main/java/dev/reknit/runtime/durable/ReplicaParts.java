@@ -94,7 +94,7 @@ final class ReplicaParts implements ObjectTable.Listener {
     private void catchUp() {
         try {
             if (changed.isKnown()) {
-                changed.writeTo(new GraphEncoding(table, NOWHERE));
+                changed.writeTo(new GraphEncoding(table, NOWHERE), true);
                 table.letGo();
             } else {
                 watchAll();

@@ -88,7 +88,7 @@ final class RestoredObject implements ReplayListener {
         EncodedCheckpoint taken = takeAll();
         past = taken;
         position = LoggedCheckpoints.append(durable, taken, true);
-        return new UnitRecord.Part(durable.journal().number(), position);
+        return new UnitRecord.Part(durable.log().number(), position);
     }
 
     void keep() {

@@ -5,7 +5,8 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.journal.UnitRecord.Kind;
@@ -18,12 +19,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part that one store has in an atomic unit: a checkpoint in the log of each object that was changed, and a record behind them that decides. Without that,
- * they count for nothing. For the thread of the unit, which has the locks of the objects.
+ * The part of one store in an atomic unit. As the only participant it writes one redo record. In a two-phase commit it
+ * logs the changes, followed by a record that prepares or decides them. For the thread of the unit, which holds the
+ * locks of the objects.
  */
 final class StoreParticipant implements Participant {
     private final DurableStore store;
-    private final List<Change> changes = new ArrayList<>(2);
+    private final List<DurableObject> objects = new ArrayList<>(2);
+    private final Commit commit;
 
     /** What was written of the unit; null for nothing. */
     private @Nullable UnitRecord written;
@@ -31,27 +34,15 @@ final class StoreParticipant implements Participant {
     /** Where that is. */
     private long position;
 
-    /** One object. */
-    private static final class Change {
-        private final DurableObject durable;
-
-        /** What is written of it; null before that is taken, and when it is known what became of it. */
-        private @Nullable EncodedCheckpoint taken;
-
-        private long position;
-
-        Change(DurableObject durable) {
-            this.durable = durable;
-        }
-    }
-
     StoreParticipant(DurableStore store) {
         this.store = store;
+        this.commit = new Commit(store);
     }
 
     /** Adds an object that was changed. */
     void add(DurableObject durable) {
-        changes.add(new Change(durable));
+        objects.add(durable);
+        commit.add(durable);
     }
 
     @Override
@@ -97,26 +88,20 @@ final class StoreParticipant implements Participant {
         prepared.forEach(each -> others.add(each.name()));
         write(unit, Kind.DECIDED, others);
         keep();
-        for (Change each : changes) {
-            each.durable.willAwait(position);
-        }
+        objects.forEach(each -> each.willAwait(position));
     }
 
     private void write(AtomicUnit unit, Kind kind, List<String> stores) {
-        for (Change each : changes) {
-            each.taken = each.durable.unsaved().takeForLog();
-        }
-        changes.forEach(each -> checkShared(unit, each.durable));
+        commit.encode();
+        objects.forEach(each -> checkShared(unit, each));
         try {
-            changes.forEach(each -> each.durable.saveReferred());
-            List<UnitRecord.Part> parts = new ArrayList<>(changes.size());
-            for (Change each : changes) {
-                if (each.taken != null) {
-                    each.position = LoggedCheckpoints.append(each.durable, each.taken, true);
-                    parts.add(new UnitRecord.Part(each.durable.journal().number(), each.position));
-                }
+            objects.forEach(DurableObject::saveReferred);
+            if (stores.isEmpty()) {
+                position = commit.append(0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
+            } else {
+                append(new UnitRecord(
+                        kind, unit.id(), System.currentTimeMillis(), unit.toString(), stores, commit.spill()));
             }
-            append(new UnitRecord(kind, unit.id(), System.currentTimeMillis(), unit.toString(), stores, parts));
         } catch (StoreException unwritten) {
             throw notMade(unit, unwritten);
         }
@@ -140,27 +125,12 @@ final class StoreParticipant implements Participant {
     }
 
     private static StoreException notMade(AtomicUnit unit, StoreException why) {
-        return Journal.told(unit + " has not happened, since it cannot be written to the log: ", why);
+        return ObjectLog.withContext(unit + " has not happened, since it cannot be written to the log: ", why);
     }
 
     private void keep() {
-        for (Change each : changes) {
-            EncodedCheckpoint taken = each.taken;
-            each.taken = null;
-            if (taken != null) {
-                keep(each, taken);
-            }
-        }
-    }
-
-    /** The unit is decided, so nothing that fails here may take it back. */
-    private static void keep(Change change, EncodedCheckpoint taken) {
-        try {
-            change.durable.unsaved().keep(taken, change.position);
-        } catch (VirtualMachineError exhausted) {
-            change.durable.unsaved().renewed();
-        }
-        change.durable.changedByUnit();
+        commit.keep();
+        objects.forEach(DurableObject::changedByUnit);
     }
 
     @Override
@@ -168,7 +138,7 @@ final class StoreParticipant implements Participant {
         try {
             store.store().awaitDurable(position);
         } catch (StoreException unsafe) {
-            throw Journal.told(
+            throw ObjectLog.withContext(
                     unit + " was made, and it is not known whether it will be there when its objects are recovered: ",
                     unsafe);
         }
@@ -201,12 +171,7 @@ final class StoreParticipant implements Participant {
 
     @Override
     public void takeBack(AtomicUnit unit) {
-        for (Change each : changes) {
-            if (each.taken != null) {
-                each.durable.unsaved().putBack(each.taken);
-                each.taken = null;
-            }
-        }
+        commit.abandon();
         if (written != null && written.kind() == Kind.PREPARED) {
             tell(Kind.DROPPED);
         }
@@ -214,8 +179,8 @@ final class StoreParticipant implements Participant {
 
     @Override
     public void doubt(AtomicUnit unit) {
-        for (Change each : changes) {
-            each.durable.doubt("it is not known whether " + unit
+        for (DurableObject each : objects) {
+            each.doubt("it is not known whether " + unit
                     + " is kept, since the store that decides has ended. Start the program again, which asks it");
         }
     }

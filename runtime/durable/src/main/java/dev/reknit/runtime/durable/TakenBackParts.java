@@ -32,7 +32,7 @@ final class TakenBackParts {
                 return true;
             });
             if (isLogged) {
-                durable.store().store().awaitDurable(durable.journal().last());
+                durable.store().store().awaitDurable(durable.log().last());
             }
         } catch (RuntimeException | VirtualMachineError unsafe) {
             durable.store().failed(durable, unsafe);

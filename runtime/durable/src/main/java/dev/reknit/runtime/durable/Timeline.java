@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.durable.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordType;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +98,7 @@ final class Timeline {
                 }
             }
             case RecordType.CHECKPOINT -> millis = notePart(position, LoggedPart.read(data), data);
+            case RecordType.COMMIT -> noteCommit(position, CommitRecord.read(data));
             case RecordType.ABORT -> find(data.getLong()).ifPresent(object -> object.aborted(data.getLong(), position));
             case RecordType.OBJECTS ->
                 CheckpointDirectory.forEach(data, (identity, entry) -> noteEntry(position, identity, entry));
@@ -112,6 +115,18 @@ final class Timeline {
             }
         }
         return millis;
+    }
+
+    private void noteCommit(long position, CommitRecord commit) {
+        for (CommitRecord.Section each : commit.sections()) {
+            ObjectHistory object = byNumber.get(each.object());
+            if (object != null && each.isInline()) {
+                object.add(new ObjectHistory.Logged(
+                        position, position, each.base(), commit.has(CommitRecord.BEFORE_FILE), position));
+            } else if (object != null) {
+                object.decided(each.spilledAt(), position);
+            }
+        }
     }
 
     private long notePart(long position, LoggedPart part, ByteBuffer data) {
@@ -200,7 +215,7 @@ final class Timeline {
     List<Recipe> withPartners(Identity identity) {
         Map<ObjectHistory, Recipe> going = new LinkedHashMap<>(Map.of(object(identity, 0), of(identity)));
         read(last + 1, (position, type, data) -> {
-            UnitRecord unit = type == RecordType.UNIT ? UnitRecord.read(data) : null;
+            UnitRecord unit = unit(position, type, data);
             if (unit == null
                     || !unit.kind().isKept()
                     || unit.parts().stream().noneMatch(each -> going.containsKey(byNumber.get(each.object())))) {
@@ -219,6 +234,19 @@ final class Timeline {
             }
         });
         return List.copyOf(going.values());
+    }
+
+    /** Returns the objects that a record has changed together; null if it binds none. */
+    private static @Nullable UnitRecord unit(long position, int type, ByteBuffer data) {
+        if (type != RecordType.COMMIT) {
+            return type == RecordType.UNIT ? UnitRecord.read(data) : null;
+        }
+        CommitRecord commit = CommitRecord.read(data);
+        List<UnitRecord.Part> parts = commit.sections().stream()
+                .map(each -> new UnitRecord.Part(each.object(), position))
+                .toList();
+        return new UnitRecord(
+                UnitRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
     }
 
     private static StoreException bound(Identity identity, UnitRecord unit, String other) {
@@ -243,7 +271,14 @@ final class Timeline {
                             .readSnapshot(file.snapshot(), state::readFile));
         }
         read(0, (position, type, data) -> {
-            if (RecordType.isCall(type)
+            if (type == RecordType.COMMIT) {
+                for (CommitRecord.Section each : CommitRecord.read(data).sections()) {
+                    PastState state = states.get(byNumber.get(each.object()));
+                    if (state != null) {
+                        state.readCommit(position, each);
+                    }
+                }
+            } else if (RecordType.isCall(type)
                     || type == RecordType.DECLARATION
                     || type == RecordType.ABORT
                     || type == RecordType.CHECKPOINT) {

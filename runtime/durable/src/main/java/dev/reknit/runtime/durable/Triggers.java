@@ -38,6 +38,11 @@ final class Triggers {
 
     /** A call has changed something. */
     void changed() {
+        if (durable.effects() != null
+                && !requested.get()
+                && durable.unsaved().volume().needsCheckpoint()) {
+            fire(CheckpointReason.LOG_SIZE);
+        }
         int every = durable.type().every();
         if (every > 0) {
             count(every);

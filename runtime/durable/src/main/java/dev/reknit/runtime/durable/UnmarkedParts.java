@@ -75,6 +75,19 @@ final class UnmarkedParts {
         }
     }
 
+    /** Notes a commit. Its new parts may have been arguments, which the caller can still change. */
+    void committed(EncodedCheckpoint changes) {
+        if (table.compares()) {
+            if (!readByStore) {
+                changes.encoding().forEachNew(this::given);
+            }
+            table.letGo();
+        }
+        if (isAnyHandedOut()) {
+            forgetUnknown();
+        }
+    }
+
     private void inHandsOfCaller(Object part) {
         TakenParts.add(part, state);
         state.durable().hold().handedOut();

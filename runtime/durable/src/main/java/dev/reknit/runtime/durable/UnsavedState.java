@@ -10,8 +10,10 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import dev.reknit.runtime.store.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,9 @@ final class UnsavedState implements ObjectTable.Listener {
     private final CallChanges calls = new CallChanges(this, table, unmarked);
     private final ReflectedWrites reflected = new ReflectedWrites(this);
     private final SecondLooks looks = new SecondLooks(this);
+    private final LogVolume volume = new LogVolume();
+    private final Consumer<Object> found = this::found;
+    private final BiConsumer<Object, @Nullable Object> foundKey = this::changedOutside;
 
     /** Whether there was no memory to note what was written, or something that a checkpoint has was taken back. Set by any thread. */
     private volatile boolean unknown;
@@ -119,6 +124,7 @@ final class UnsavedState implements ObjectTable.Listener {
         since = position;
         changed = ChangedParts.nothing();
         logged = inLog ? ChangedParts.everything() : logged;
+        dirty |= inLog && durable.effects() != null;
     }
 
     /** The state is what the constructor has made, unless it has {@linkplain #begin begun} with a checkpoint. */
@@ -133,7 +139,7 @@ final class UnsavedState implements ObjectTable.Listener {
         GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, since == NONE);
         try {
             long unused = encoding.root(self);
-            changed.writeTo(encoding);
+            changed.writeTo(encoding, true);
         } catch (StateCaptureException refused) {
             // The first checkpoint says so. What was not reached is not watched.
         }
@@ -176,8 +182,10 @@ final class UnsavedState implements ObjectTable.Listener {
 
     @Override
     public void reordered(Object hashTable) {
-        changed.changed(hashTable);
-        reordered = true;
+        if (durable.effects() == null) {
+            changed.changed(hashTable);
+            reordered = true;
+        }
     }
 
     @Override
@@ -199,6 +207,15 @@ final class UnsavedState implements ObjectTable.Listener {
 
     SecondLooks looks() {
         return looks;
+    }
+
+    LogVolume volume() {
+        return volume;
+    }
+
+    /** Returns the position of the state that the next commit builds on; negative if there is none. */
+    long position() {
+        return since;
     }
 
     /** What is in no checkpoint. */
@@ -266,6 +283,18 @@ final class UnsavedState implements ObjectTable.Listener {
         drift.committed(any);
         mixed = false;
         return any || journaled;
+    }
+
+    /** Collects the changes for the commit of a journaled call, whose entries begin at {@code from}. */
+    void collect(UndoLog log, int from) {
+        calls.readForCommit(log, from);
+        boolean unused = unmarked.compareBehindUnit(found);
+    }
+
+    /** Notes parts that a rollback has restored after they were committed. */
+    void restored(ChangedParts parts) {
+        changed.add(parts);
+        changedByCall(true);
     }
 
     /** Writes only what is new: others read these, and a volatile write costs as much as a lock. */
@@ -339,8 +368,8 @@ final class UnsavedState implements ObjectTable.Listener {
             changed = ChangedParts.everything();
             dirty = true;
         }
-        told.drain(this::found, this::changedOutside);
-        looks.lookAtLog(this::found);
+        told.drain(found, foundKey);
+        looks.lookAtLog(found);
     }
 
     /** Takes note that a file was written. */
@@ -418,8 +447,11 @@ final class UnsavedState implements ObjectTable.Listener {
 
     /** The same where no call has come. What is new may be a part of the state only if calls have changed that. */
     void lookAtHandedOutLater() {
-        unmarked.compareGiven(false, this::foundOutside);
-        if (compareHandedOut(false, this::foundOutside) && mayHaveNew()) {
+        List<Object> differing = new ArrayList<>();
+        unmarked.compareGiven(false, differing::add);
+        boolean anyNew = compareHandedOut(false, differing::add);
+        differing.forEach(found);
+        if (!differing.isEmpty() || (anyNew && mayHaveNew())) {
             dirty = true;
             outside = true;
             durable.changedOutside();
@@ -473,6 +505,11 @@ final class UnsavedState implements ObjectTable.Listener {
     }
 
     private void log(@Nullable UndoLog log) {
+        RedoJournal effects = durable.effects();
+        if (effects != null) {
+            effects.flush();
+            return;
+        }
         EncodedCheckpoint taken = takeForLog();
         long position;
         try {
@@ -502,6 +539,10 @@ final class UnsavedState implements ObjectTable.Listener {
      * @throws StateCaptureException if something cannot be saved; nothing was taken then
      */
     EncodedCheckpoint takeForLog() {
+        RedoJournal effects = durable.effects();
+        if (effects != null && safe != NONE && effects.backsFiles()) {
+            settle();
+        }
         gather();
         if (hasCheckpoint()) {
             reflected.beforeLogged();
@@ -517,8 +558,8 @@ final class UnsavedState implements ObjectTable.Listener {
         try {
             long root = encoding.root(self);
             if (!whole) {
-                underWay.writeTo(encoding);
-                changed.writeTo(encoding);
+                underWay.writeTo(encoding, effects == null);
+                changed.writeTo(encoding, effects == null);
             }
             encoding.finish();
             return new EncodedCheckpoint(records, encoding, root, whole ? 0 : since);
@@ -539,25 +580,39 @@ final class UnsavedState implements ObjectTable.Listener {
     private void putBack(boolean whole, GraphEncoding encoding) {
         numberedBefore = Long.MAX_VALUE;
         since = whole ? NONE : since;
-        changed.add(encoding.written());
-        table.forgetEdits(encoding.written());
+        encoding.discard();
     }
 
     /** A checkpoint that was taken is in the log, and ends at a position. */
     void keep(EncodedCheckpoint taken, long position) {
         numberedBefore = Long.MAX_VALUE;
+        if (position != since) {
+            volume.add(1, taken.records().chunkBytes());
+            loggedSince = true;
+            if (!onlyConstructed) {
+                changedByCall(false);
+            }
+        }
         since = position;
+        if (onlyConstructed) {
+            onlyConstructed = false;
+        }
         unmarked.forgetMet();
+        if (volume.exceedsState() && logged.isKnown()) {
+            logged = ChangedParts.everything();
+        }
         logged.add(changed);
         logged.add(taken.encoding().written());
+        if (durable.effects() != null) {
+            unmarked.committed(taken);
+        }
         taken.encoding().logged();
         changed = ChangedParts.nothing();
         underWay = ChangedParts.nothing();
         outside = false;
         outsideUnderWay = false;
         reordered = false;
-        loggedSince = true;
-        unsettled = !durable.isSettled();
+        unsettled = durable.hasUncompensatedChanges();
         looks.addOfLog(taken.encoding().look(taken.records().objects()));
     }
 
@@ -666,9 +721,10 @@ final class UnsavedState implements ObjectTable.Listener {
      * Looks for all that was changed since the last checkpoint in a file.
      *
      * @param last whether the object is given up then
+     * @param logsFirst whether the changes are committed to the log before the file is encoded
      * @return whether there is anything
      */
-    boolean look(boolean last) {
+    boolean look(boolean last, boolean logsFirst) {
         settle();
         gather();
         looks.lookAtFile(Long.MAX_VALUE, this::found);
@@ -677,7 +733,9 @@ final class UnsavedState implements ObjectTable.Listener {
             // What is known to have changed is written if anything is, so only then need it not be compared.
             Consumer<Object> late = unmarked.foundByCheckpoint();
             table.compare(
-                    each -> dirty && changed.isKnown() && (isKnown(each) || underWay.has(each)),
+                    each -> dirty
+                            && changed.isKnown()
+                            && ((logsFirst ? changed.has(each) : isKnown(each)) || underWay.has(each)),
                     late.andThen(this::found));
         }
         return dirty;
@@ -693,8 +751,9 @@ final class UnsavedState implements ObjectTable.Listener {
         outside = false;
         loggedSince = false;
         dirty = false;
-        unsettled = !durable.isSettled();
+        unsettled = durable.hasUncompensatedChanges();
         table.forgetReferred();
+        volume.reset();
         return taken;
     }
 
@@ -708,6 +767,21 @@ final class UnsavedState implements ObjectTable.Listener {
         }
         looks.ofFile(at);
         SharedParts.tell(durable);
+    }
+
+    /**
+     * As {@link #taken}, for a file whose state the log has, too.
+     *
+     * @param lastLogged the last number that was given before the file was encoded. Another thread may have added more
+     *     objects since, which the next commit has to write
+     */
+    void takenAfterLog(List<Object> written, SecondLook at, long lastLogged) {
+        taken(List.of(), at, false);
+        if (table.last() > lastLogged) {
+            written.stream()
+                    .filter(each -> table.isNumberedAfter(each, lastLogged))
+                    .forEach(changed::changed);
+        }
     }
 
     /** It was written. Called by the thread that writes checkpoints, without the lock. */

@@ -3,11 +3,13 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.state.InstanceLock;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ public final class GraphEncoding {
     private final RecordOutput output;
     private final StateWriter to;
     private final List<WrittenKeys> keys = new ArrayList<>();
+
+    /** Which of the {@link #written} objects were saved before. */
+    private final BitSet rewritten = new BitSet();
 
     /** Null if collections are written whole or by key only. */
     private @Nullable EditWriter edits;
@@ -53,7 +58,9 @@ public final class GraphEncoding {
      * @param lock of the graph
      */
     public static GraphEncoding forLog(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
-        return new GraphEncoding(table, sink, whole).withEdits(lock, false);
+        GraphEncoding encoding = new GraphEncoding(table, sink, whole).withEdits(lock, false);
+        encoding.output.skipClasses(table.classesInLog());
+        return encoding;
     }
 
     /** The same for a file, which builds on files alone. Call {@link ObjectTable#fileWritten} if it gets durable. */
@@ -68,8 +75,22 @@ public final class GraphEncoding {
 
     /** Notes that the records are committed to the log, so that later edits there build on them. */
     public void logged() {
+        table.classesInLog(output.classesWritten());
         if (edits != null) {
             edits.logged();
+        }
+    }
+
+    /** Notes that the records were not committed: the new objects are unsaved again, and the edits are forgotten. */
+    public void discard() {
+        table.forgetEdits(written());
+        forEachNew(each -> table.forget(table.number(each)));
+    }
+
+    /** Passes on the written objects that were not saved before. */
+    public void forEachNew(Consumer<Object> action) {
+        for (int i = rewritten.nextClearBit(0); i < to.queue().size(); i = rewritten.nextClearBit(i + 1)) {
+            action.accept(to.queue().at(i));
         }
     }
 
@@ -100,6 +121,7 @@ public final class GraphEncoding {
         long known = table.find(object);
         if (known != 0 && (edits == null || !edits.hasWritten(known))) {
             table.watch(object, known);
+            rewritten.set(to.queue().size());
             to.queue().add(object, known);
             drain(object, true);
         }

@@ -101,7 +101,12 @@ final class ObjectQueue {
         }
     }
 
-    private Object at(int index) {
+    /** Returns the length of {@link #all}. */
+    int size() {
+        return end;
+    }
+
+    Object at(int index) {
         return Objects.requireNonNull(objects[page(index)][place(index)]);
     }
 

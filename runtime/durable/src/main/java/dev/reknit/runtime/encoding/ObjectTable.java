@@ -44,6 +44,9 @@ public final class ObjectTable extends Numbers {
 
     private boolean gathers;
 
+    /** How many classes every reader of the next commit knows. */
+    private int classesInLog;
+
     /** How many bytes the objects took that were compared last, and since. */
     private long compared;
 
@@ -324,9 +327,23 @@ public final class ObjectTable extends Numbers {
         return histories;
     }
 
+    int classesInLog() {
+        return classesInLog;
+    }
+
+    void classesInLog(int count) {
+        classesInLog = count;
+    }
+
+    /** Returns whether an object got its number after the given one. */
+    public boolean isNumberedAfter(Object object, long last) {
+        return number(object) > last;
+    }
+
     /** Has each collection written whole when it changes next, because a checkpoint that was committed is void. */
     public void forgetEdits() {
         histories.byNumber.clear();
+        classesInLog = 0;
     }
 
     /** The same for the objects of an encoding that was not committed, so that no later one repeats its edits. */

@@ -47,6 +47,15 @@ final class RecordOutput {
         return to;
     }
 
+    int classesWritten() {
+        return classesWritten;
+    }
+
+    /** Leaves out the descriptions of the first classes. */
+    void skipClasses(int count) {
+        classesWritten = count;
+    }
+
     /**
      * Begins with an object.
      *

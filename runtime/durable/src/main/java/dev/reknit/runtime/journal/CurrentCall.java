@@ -14,9 +14,6 @@ final class CurrentCall {
     /** Null if it is the one that the journal has for all its calls: to store a reference costs a fence with G1. */
     private @Nullable RecordedInputs moment;
 
-    /** The call that has returned and has to be safe before the method that made it returns; null if there is none. */
-    private JournalGate.@Nullable JournaledCall unsafe;
-
     /** Of the call that replicas make alike, also outside of journaled calls; null if there is none. */
     private @Nullable RecordedInputs shared;
 
@@ -45,14 +42,9 @@ final class CurrentCall {
         return journal;
     }
 
-    void unsafe(JournalGate.@Nullable JournaledCall returned) {
-        unsafe = returned;
-    }
-
-    JournalGate.@Nullable JournaledCall takeUnsafe() {
-        JournalGate.JournaledCall taken = unsafe;
-        unsafe = null;
-        return taken;
+    /** Returns the journal of the command that this thread runs, or null. */
+    static @Nullable Journal journalOfThread() {
+        return used ? THREADS.get().journal : null;
     }
 
     void enter(Journal journal, RecordedInputs moment) {

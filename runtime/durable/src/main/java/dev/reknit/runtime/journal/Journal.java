@@ -1,7 +1,5 @@
 package dev.reknit.runtime.journal;
 
-import dev.reknit.Durability;
-import dev.reknit.RefusedCallException;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
@@ -11,20 +9,16 @@ import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.RecordWriter;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.runtime.store.StoreFailedException;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal of one durable object: its part of the log of a store. Its fields belong to whoever holds the object's lock, so that calls are
+ * Command logging for one durable object, on top of its {@link ObjectLog}. Its fields belong to whoever holds the object's lock, so that calls are
  * written in the order in which they are made.
  *
  * <p>The <i>hash</i> stands for what the calls did: of each it mixes in what the undo log had of its changes, what it wrote, and its outcome. Each entry
@@ -33,10 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Journal {
-    /** Null if calls are written elsewhere. */
-    private final @Nullable Store store;
+    private final ObjectLog log;
 
-    private final int maxRecordBytes;
     private final LogIndex index;
     private final String name;
     private final @Nullable String key;
@@ -49,19 +41,13 @@ public final class Journal {
     /** Those of one call after the other. */
     private final RecordedInputs inputs = new RecordedInputs(seed);
 
-    /** A position before that of the record that is being appended; 0 if there is none. Other threads may ask. */
-    private final AtomicLong appending = new AtomicLong();
-
-    private long number;
-    private @Nullable LoggedObject logged;
-    private long hash;
     private long calls;
 
     /** The last record that {@linkplain #belongsToCall belongs to a call}. Read by callers without the lock; a later one only has them wait longer. */
     private volatile long behindCall;
 
     /** The last call that was within no other scope, to be used again. */
-    private JournalGate.@Nullable JournaledCall outermost;
+    private @Nullable CommandCall outermost;
 
     /** Made once, since each call needs them. */
     private final RecordWriter writeCall = to -> arguments.writeTo(to, null, identities);
@@ -71,14 +57,8 @@ public final class Journal {
     /** How many classes the log knows by the last declaration; -1 if there has to be one before the next entry. */
     private int declared = -1;
 
-    /** Why calls are refused; null if they are not. */
-    private volatile @Nullable String closed = "it is being constructed";
-
     /** As the last declaration has it; null until a call has asked where it is. */
     private @Nullable Region region;
-
-    /** Whether the store has ended and the object goes on without it. */
-    private boolean unsaved;
 
     /** Whether the next call on this thread is one that is run again; and what became of it. */
     private boolean replaying;
@@ -99,24 +79,28 @@ public final class Journal {
      * @param key what tells the object from the others of its name; null if it is the only one
      */
     public Journal(@Nullable Store store, LogIndex index, String name, @Nullable String key, JournaledMethods methods) {
-        this.store = store;
-        this.maxRecordBytes = store == null ? 0 : store.maxRecordBytes();
+        this.log = new ObjectLog(store, index, name, key);
         this.index = index;
         this.name = name;
         this.key = key;
         this.methods = methods;
     }
 
+    /** Returns the records of the object, whichever way it logs its calls. */
+    public ObjectLog log() {
+        return log;
+    }
+
     // ---- for the object's keeper
 
     /** Its number in the log; 0 if it was never declared. */
     public long number() {
-        return number;
+        return log.number();
     }
 
     /** The position of its last record; 0 if it has none. */
     public long last() {
-        return logged == null ? 0 : logged.last();
+        return log.last();
     }
 
     /** The caller of the last call is to wait for the records behind its entry, too. */
@@ -126,7 +110,7 @@ public final class Journal {
 
     /** The hash of what the calls did. */
     public long hash() {
-        return hash;
+        return log.hash();
     }
 
     /** How many calls were written since it was created. */
@@ -154,10 +138,7 @@ public final class Journal {
             LongFunction<@Nullable Object> objects,
             ReplayListener listener) {
         arguments.allow(types);
-        this.number = number != 0 ? number : index.numberOf(name, key);
-        this.logged = index.find(this.number);
-        this.hash = hash;
-        LoggedObject there = logged;
+        LoggedObject there = log.resume(number, hash);
         if (there == null) {
             return ReplayResult.NONE;
         }
@@ -185,14 +166,14 @@ public final class Journal {
             ReplayListener listener) {
         LogIndex past = new LogIndex();
         records.accept(past);
-        long hashNow = hash;
-        hash = hashThen;
+        long hashNow = hash();
+        hash(hashThen);
         try {
             for (LoggedObject each : past.all()) {
                 records.accept(new Replay(this, self, each, 0, types, objects, listener));
             }
         } finally {
-            hash = hashNow;
+            hash(hashNow);
             ofFirstVersion = false;
         }
     }
@@ -205,30 +186,27 @@ public final class Journal {
     /** Lets calls be written from now on. */
     public void open() {
         ofFirstVersion = false;
-        closed = null;
+        log.open();
     }
 
     /** Refuses calls from now on; one that is under way goes on. */
     public void close(String why) {
-        closed = why;
+        log.close(why);
     }
 
     /** Whether calls are refused; those that are run again are not. */
     boolean isClosed() {
-        return closed != null;
+        return log.isClosed();
     }
 
     /** A checkpoint is taken: what comes after it has to be understood without what comes before. */
     public void cut() {
-        declared = -1;
+        log.cut();
     }
 
     /** Its number in the log, where it is declared if it was not yet. */
     public long declared() {
-        if (logged == null) {
-            declare();
-        }
-        return number;
+        return log.declared();
     }
 
     /**
@@ -241,40 +219,17 @@ public final class Journal {
      * @throws StoreException if it cannot be written
      */
     public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
-        int most = maxRecordBytes - LoggedPart.BYTES;
-        long last = 0;
-        for (int i = 0; i < records.size(); i++) {
-            byte[] record = records.get(i);
-            int from = 0;
-            do {
-                int at = from;
-                int length = Math.min(most, record.length - at);
-                boolean isLast = i == records.size() - 1 && at + length == record.length;
-                LoggedPart part = new LoggedPart(number, i == 0 && at == 0, isLast, at > 0, ofUnit, types.get(i));
-                last = append(
-                        RecordType.CHECKPOINT,
-                        to -> {
-                            part.write(to);
-                            to.put(record, at, length);
-                        },
-                        position -> Objects.requireNonNull(logged).checkpointed(position, part));
-                from += length;
-            } while (from < record.length);
-        }
-        cut();
-        return last;
+        return log.checkpoint(types, records, ofUnit);
     }
 
     /** A position from which on there may be records of it that the index does not have yet; 0 if there are none up to what the store knows to be safe. */
     public long unsettledFrom() {
-        return appending.getAcquire();
+        return log.unsettledFrom();
     }
 
     /** No checkpoint is left from before a position. */
     public void forgetBefore(long position) {
-        if (logged != null) {
-            logged.forgetBefore(position);
-        }
+        log.forgetBefore(position);
     }
 
     // ---- for calls
@@ -291,28 +246,12 @@ public final class Journal {
         if (around == this) {
             return null;
         }
-        if (around != null) {
-            throw new RefusedCallException(method + " on " + this + " is called by a journaled call on " + around
-                    + ". When the journal of one is run again, the other has made the call already. Call both from an @Atomic method, or"
-                    + " make them one durable object");
-        }
+
         if (!current.isFollowedBy(this)) {
-            checkOpen(method);
+            log.checkOpen(method);
         }
         RecordedInputs shared = current.shared();
         return shared == null ? inputs.renew(Digest.mix(seed, calls)) : shared.next();
-    }
-
-    /**
-     * Whether calls may be made.
-     *
-     * @throws IllegalStateException if not; says why
-     */
-    void checkOpen(JournaledMethod method) {
-        String why = closed;
-        if (why != null) {
-            throw new IllegalStateException(method + " on " + this + " cannot be called: " + why);
-        }
     }
 
     /** Of the call that goes on, unless it is made again or by replicas. */
@@ -320,11 +259,12 @@ public final class Journal {
         return inputs;
     }
 
-    JournalGate.@Nullable JournaledCall outermost() {
+    @Nullable
+    CommandCall outermost() {
         return outermost;
     }
 
-    void outermost(JournalGate.JournaledCall call) {
+    void outermost(CommandCall call) {
         outermost = call;
     }
 
@@ -384,22 +324,21 @@ public final class Journal {
         identities.begin(owner, log);
         arguments.end(identities);
         int length = Entry.BYTES + RecordType.SECRET_BYTES + identities.length() + arguments.length();
-        if (length > maxRecordBytes) {
+        if (length > this.log.maxRecordBytes()) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + this + " take " + length
                             + " bytes in the log; allowed: up to "
-                            + maxRecordBytes
+                            + this.log.maxRecordBytes()
                             + ". Enlarge the segments (reknit.store.<name>.segmentBytes), or pass them in several calls",
                     null);
         }
-        boolean ended = !unsaved && store().failure() != null;
-        if (declared != arguments.classes() || ended) {
+        this.log.checkWritable(method);
+        if (declaredClasses() != arguments.classes()) {
             try {
                 declare();
             } catch (StoreException unwritten) {
-                throw notMade(method, unwritten);
+                throw this.log.notMade(method, unwritten);
             }
-            unsaved = ended;
         }
     }
 
@@ -415,29 +354,23 @@ public final class Journal {
                 region = asked;
                 declare();
             }
-            Entry.write(arguments.entry(), number, method.number(), moment, hash, done.after(), done.collections());
+            Entry.write(arguments.entry(), number(), method.number(), moment, hash(), done.after(), done.collections());
             UuidSecret secret = moment.secretIfUsed();
             RecordWriter record = secret == null ? writeCall : to -> arguments.writeTo(to, secret, identities);
-            return append(RecordType.RETURNED, record, noteCall);
+            return log.append(RecordType.RETURNED, record, noteCall);
         } catch (StoreException unwritten) {
-            throw notMade(method, unwritten);
+            throw log.notMade(method, unwritten);
         }
     }
 
     private void noteCall(long position) {
         calls++;
-        Objects.requireNonNull(logged).called(position);
-    }
-
-    private StoreException notMade(JournaledMethod method, StoreException why) {
-        return told(method + " on " + this + " has not happened, since it cannot be written to the log: ", why);
+        log.logged().called(position);
     }
 
     /** The same failure, of which something more is said. */
     public static StoreException told(String what, StoreException why) {
-        return why instanceof StoreFailedException
-                ? new StoreFailedException(what + why.getMessage(), why)
-                : new StoreException(what + why.getMessage(), why);
+        return ObjectLog.withContext(what, why);
     }
 
     /**
@@ -446,26 +379,7 @@ public final class Journal {
      * @throws StoreException if that will never be
      */
     void awaitCall(long position, JournaledMethod method) {
-        try {
-            await(Math.max(position, behindCall), method.durability());
-        } catch (StoreException unsafe) {
-            throw told(
-                    method + " on " + this
-                            + " was made, and it is not known whether it will be there when the object is recovered: ",
-                    unsafe);
-        }
-    }
-
-    /** What was appended may be safe, and so be taken for needless by a checkpoint of another object, before it is noted here. */
-    private long append(int type, RecordWriter record, LongConsumer note) {
-        appending.setRelease(store().durable() + 1);
-        try {
-            long position = store().append(type, record, Durability.ASYNC);
-            note.accept(position);
-            return position;
-        } finally {
-            appending.setRelease(0);
-        }
+        log.awaitCall(Math.max(position, behindCall), method);
     }
 
     /** The objects that the call which was prepared last was given, but for those of the state. */
@@ -474,52 +388,32 @@ public final class Journal {
     }
 
     private void declare() {
-        Declaration declaration = Declaration.of(number, declared < 0, name, key, methods, region);
-        byte[] classes = arguments.describe(Math.max(declared, 0));
-        long unused = append(
-                RecordType.DECLARATION,
-                to -> {
-                    declaration.write(to);
-                    to.put(classes);
-                },
-                position -> {
-                    number = declaration.objectAt(position);
-                    logged = index.declared(position, declaration);
-                });
+        int known = declaredClasses();
+        log.declare(
+                Declaration.of(number(), known < 0, name, key, methods, region),
+                arguments.describe(Math.max(known, 0)));
         declared = arguments.classes();
+    }
+
+    private int declaredClasses() {
+        if (log.takeCut()) {
+            declared = -1;
+        }
+        return declared;
     }
 
     /** Appends the mark that a call did not happen, or that a checkpoint has what did not; the position of the mark. */
     public long abort(long entry) {
-        return append(
-                RecordType.ABORT,
-                to -> writeMark(to, entry),
-                position -> Objects.requireNonNull(logged).aborted(position, entry));
-    }
-
-    private void writeMark(ByteBuffer to, long entry) {
-        to.putLong(number);
-        to.putLong(entry);
-    }
-
-    /**
-     * Returns when a record is as safe as a method wants it.
-     *
-     * @throws StoreException if that will never be
-     */
-    void await(long position, Durability durability) {
-        if (durability != Durability.ASYNC) {
-            store().awaitDurable(position, durability);
-        }
+        return log.abort(entry);
     }
 
     void hash(long now) {
-        hash = now;
+        log.hash(now);
     }
 
     /** What the last call did is now part of the state. */
     void keepDone() {
-        hash = done.after();
+        hash(done.after());
     }
 
     /** What the call did that returned last. */
@@ -528,7 +422,7 @@ public final class Journal {
     }
 
     Store store() {
-        return Objects.requireNonNull(store);
+        return log.store();
     }
 
     JournaledMethods methods() {
@@ -538,6 +432,6 @@ public final class Journal {
     /** The object, for messages: {@code OrderBook "main"}. */
     @Override
     public String toString() {
-        return key == null ? name : name + " \"" + key + "\"";
+        return log.toString();
     }
 }

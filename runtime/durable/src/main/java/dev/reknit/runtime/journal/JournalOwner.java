@@ -15,6 +15,11 @@ public interface JournalOwner extends StateOwner {
     /** The object's journal. */
     Journal journal();
 
+    /** Returns the redo path of the object; null if it logs commands. */
+    default @Nullable EffectLogging effects() {
+        return null;
+    }
+
     /**
      * A journaled call is about to be made: what was changed outside of such calls since the last entry is written to the log, if anything was. Called with
      * the object's lock held, in the scope of the call, before its arguments are taken.
@@ -59,9 +64,15 @@ public interface JournalOwner extends StateOwner {
         return null;
     }
 
-    /** Whether this thread is in a journaled call. */
+    /** Returns whether this thread is in a journaled call. */
     static boolean isInCall() {
-        return CurrentCall.ofThread().journal() != null;
+        UndoLog log = UndoLog.current();
+        return (log != null && log.redo() != null) || isInCommand();
+    }
+
+    /** Returns whether this thread is in a call that is logged as a command. */
+    static boolean isInCommand() {
+        return CurrentCall.journalOfThread() != null;
     }
 
     /** Whether that is one that is run again. */

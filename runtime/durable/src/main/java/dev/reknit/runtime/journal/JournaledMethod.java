@@ -15,8 +15,11 @@ import java.util.stream.Collectors;
  * @param number its number in declarations that are made from now on
  * @param handle takes the object and an array of the arguments
  * @param added whether the runtime has added it, so that it reads nothing from outside, and changes nothing that a reader relies on
+ * @param label its name in redo records
+ * @param storesArguments whether redo records have its arguments
+ * @hidden Internal; not part of the API.
  */
-record JournaledMethod(
+public record JournaledMethod(
         int number,
         String name,
         int version,
@@ -24,7 +27,9 @@ record JournaledMethod(
         Method method,
         ParameterTypes generic,
         MethodHandle handle,
-        boolean added) {
+        boolean added,
+        byte[] label,
+        boolean storesArguments) {
     static final MethodType FORM = MethodType.methodType(Object.class, Object.class, Object[].class);
 
     /**
@@ -47,11 +52,14 @@ record JournaledMethod(
                 direct.asFixedArity()
                         .asSpreader(Object[].class, method.getParameterCount())
                         .asType(FORM),
-                added);
+                added,
+                CommitRecord.labelOf(
+                        added ? journaled.name() : method.getDeclaringClass().getSimpleName() + '.' + method.getName()),
+                journaled.arguments());
     }
 
     /** Whether others who read the object have to mind that a call of it is not safe yet. */
-    boolean isAwaitedByReaders() {
+    public boolean isAwaitedByReaders() {
         return durability != Durability.ASYNC && !added;
     }
 

@@ -146,6 +146,11 @@ public final class JournaledMethods {
         return methods;
     }
 
+    /** Returns whether the class has no journaled method. */
+    public boolean isEmpty() {
+        return methods.isEmpty();
+    }
+
     /** The one that runs entries of a name and version; null if there is none. */
     @Nullable
     JournaledMethod find(String entry) {

@@ -39,6 +39,14 @@ public final class LogIndex implements RecordReader {
                 LoggedPart part = LoggedPart.read(data);
                 object(part.object()).checkpointed(position, part);
             }
+            case RecordType.COMMIT -> {
+                CommitRecord commit = CommitRecord.read(data);
+                for (CommitRecord.Section each : commit.sections()) {
+                    if (each.isInline() || each.spilledAt() != 0) {
+                        object(each.object()).committed(position, each.spilledAt(), commit.isOfCall());
+                    }
+                }
+            }
             case RecordType.UNIT -> unit(position, UnitRecord.read(data));
             default -> {
                 // Of a later version, or of another part of the runtime.

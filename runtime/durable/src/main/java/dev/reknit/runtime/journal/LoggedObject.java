@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedObject {
     private static final AtomicLongFieldUpdater<LoggedObject> LAST =
             AtomicLongFieldUpdater.newUpdater(LoggedObject.class, "last");
+    private static final AtomicLongFieldUpdater<LoggedObject> LAST_CHECKPOINT =
+            AtomicLongFieldUpdater.newUpdater(LoggedObject.class, "lastCheckpoint");
 
     private final long number;
     private volatile long birth;
@@ -53,6 +55,22 @@ public final class LoggedObject {
     void aborted(long position, long entry) {
         aborted.put(entry, position);
         note(position);
+    }
+
+    /** Notes a redo record; {@code spilledAt} is as in its section. */
+    void committed(long position, long spilledAt, boolean isOfCall) {
+        entries += isOfCall ? 1 : 0;
+        if (spilledAt != 0) {
+            decided(position, spilledAt);
+        } else {
+            LAST_CHECKPOINT.lazySet(this, position);
+            note(position);
+        }
+    }
+
+    /** Returns whether any of its records is marked as void. */
+    public boolean hasAborted() {
+        return !aborted.isEmpty();
     }
 
     void checkpointed(long position, LoggedPart part) {
@@ -162,6 +180,7 @@ public final class LoggedObject {
 
     /** Whether a state as of a position has in it nothing that was given up later. */
     public boolean isTrueAt(long position) {
-        return aborted.headMap(position, true).values().stream().noneMatch(mark -> mark > position);
+        return aborted.isEmpty()
+                || aborted.headMap(position, true).values().stream().noneMatch(mark -> mark > position);
     }
 }

@@ -39,7 +39,16 @@ final class ObjectRecords {
         @Override
         public void read(long position, int type, ByteBuffer data) {
             until = position;
-            long object = objectOf(position, type, data.duplicate());
+            if (type == RecordType.COMMIT) {
+                CommitRecord.read(data)
+                        .sections()
+                        .forEach(each -> keep(each.object(), position, type, data.duplicate()));
+            } else {
+                keep(objectOf(position, type, data.duplicate()), position, type, data);
+            }
+        }
+
+        private void keep(long object, long position, int type, ByteBuffer data) {
             if (object == 0 || bytes > MOST_BYTES) {
                 return;
             }

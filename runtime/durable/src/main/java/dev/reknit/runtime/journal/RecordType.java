@@ -37,6 +37,9 @@ public final class RecordType {
 
     // 10 is for the tokens of locks, which the store keeps to itself.
 
+    /** A {@link CommitRecord}. */
+    public static final int COMMIT = 11;
+
     /**
      * Set in the method number of a {@link #RETURNED} call that has a secret for its UUIDs. Older releases skip unknown
      * record types, but reject an unknown method, even in a store that has no format version.
@@ -55,6 +58,9 @@ public final class RecordType {
 
     /** When a call or an atomic unit was made, in ms since 1970-01-01T00:00Z; 0 for other records, which have no time. */
     public static long millis(int type, ByteBuffer data) {
+        if (type == COMMIT) {
+            return CommitRecord.read(data).millis();
+        }
         int at = isCall(type) ? Long.BYTES + Integer.BYTES : type == UNIT ? 1 + 2 * Long.BYTES : -1;
         return at < 0 ? 0 : data.getLong(data.position() + at);
     }

@@ -36,7 +36,7 @@ final class InterimChanges {
 
     /** Whether there was one, and this thread is not in it. */
     boolean isBetweenRepeatables() {
-        return told != IDLE && !log.isInRepeatable();
+        return told != IDLE && !log.isInRepeatable() && log.redo() == null;
     }
 
     /** An array is written that the scope has a copy of. */
@@ -67,7 +67,7 @@ final class InterimChanges {
         }
         CommitListener listener = scope.listener();
         LogScope outermost = scope.outermostOnItsObject();
-        if (listener != null && outermost != scope) {
+        if (listener != null && outermost != scope && !scope.isCommitted()) {
             listener.committedWithin(log, scope.start(), outermost == log.scope(0));
         }
     }

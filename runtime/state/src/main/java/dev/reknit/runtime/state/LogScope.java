@@ -45,8 +45,13 @@ final class LogScope extends Scope {
     /** Whether its entries were taken back; what is in the log since then is the outer scope's. */
     private boolean undone;
 
-    /** Whether it is that of a call which recovery makes again. */
+    /** Whether it is that of a journaled call. */
     private boolean repeatable;
+
+    /** Whether its changes are in a redo record. */
+    private boolean committed;
+
+    private final Compensations compensations = new Compensations();
 
     private @Nullable Set<Object> copied;
 
@@ -207,6 +212,7 @@ final class LogScope extends Scope {
         opening = false;
         undone = false;
         repeatable = false;
+        committed = false;
         referencesBefore = log.mark();
         arraysBefore = log.arrays().saved();
         savedAgain = 0;
@@ -410,6 +416,38 @@ final class LogScope extends Scope {
         commit(unit, called -> false);
     }
 
+    @Override
+    public void commit(@Nullable Object result, RedoListener journal) {
+        CheckpointPlan called = Objects.requireNonNull(plan);
+        try {
+            endInner();
+            if (rejects(called, result)) {
+                restore(called, null);
+                return;
+            }
+            withTouches(ScopeTouches::report);
+            withTouches(ScopeTouches::retainReported);
+            if (depth > 0) {
+                log.scope(depth - 1).compensations.add(journal);
+            }
+            journal.commit(log, referencesBefore);
+            committed = true;
+        } catch (Throwable failure) {
+            try {
+                restore(called, failure);
+            } catch (Throwable broken) {
+                RestoreFailure.attach(failure, broken);
+            }
+            throw failure;
+        } finally {
+            end();
+        }
+    }
+
+    boolean isCommitted() {
+        return committed;
+    }
+
     private void commit(HeldLocks unit, Predicate<CheckpointPlan> isRejected) {
         try {
             endInner();
@@ -522,6 +560,7 @@ final class LogScope extends Scope {
         Set<Object> known = copied;
         copied = null;
         List<GraphSnapshot> taken = new ArrayList<>(0);
+        List<Runnable> compensating = compensations.prepare(log, referencesBefore, touched);
         List<Runnable> told = Keeper.takingBack(log, referencesBefore);
         int restored;
         try {
@@ -544,6 +583,7 @@ final class LogScope extends Scope {
         if (known != null && depth > 0) {
             keep(taken, known);
         }
+        compensating.forEach(Runnable::run);
         return restored;
     }
 
@@ -593,6 +633,7 @@ final class LogScope extends Scope {
                 log.scope(depth - 1).touches().adopt(own);
             }
         }
+        compensations.end(depth == 0 ? null : log.scope(depth - 1).compensations);
         plan = null;
         self = null;
         lock = null;

@@ -72,4 +72,13 @@ public abstract class Scope {
      * @throws RuntimeException what kept it from being committed; all that it changed is as it was
      */
     public abstract void committed(HeldLocks unit);
+
+    /**
+     * As {@link #succeeded(Object)} for a journaled call, whose changes are committed before the scope ends.
+     *
+     * @throws RuntimeException if they cannot be committed; they are rolled back then
+     */
+    public void commit(@Nullable Object result, RedoListener journal) {
+        succeeded(result);
+    }
 }

@@ -84,6 +84,9 @@ public final class UndoLog extends EntryStack {
     /** The mark of objects that this call creates. */
     private long repeatedNewborn;
 
+    /** The journal of the running call that logs effects; null outside of one. */
+    private @Nullable RedoListener redo;
+
     /** The log that the thread had when the initializer of a class began, which has this one; null for others. */
     private @Nullable UndoLog suspended;
 
@@ -241,6 +244,30 @@ public final class UndoLog extends EntryStack {
 
     boolean isInRepeatable() {
         return written != null;
+    }
+
+    /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
+    public void beginRedo(RedoListener journal) {
+        // A call with an entry is never overtaken while it waits on its monitor.
+        begin(0, 0);
+        end(NOTHING);
+        redo = journal;
+        scopes.innermost().beginRepeatable();
+    }
+
+    /** Notes that the body of that call has ended. */
+    public void endRedo() {
+        redo = null;
+    }
+
+    /** Returns the journal of the running call that logs effects, or null. */
+    public @Nullable RedoListener redo() {
+        return redo;
+    }
+
+    /** Returns whether the changes of the innermost scope, which is ending, are in a redo record. */
+    public boolean isCommitted() {
+        return scopes.innermost().isCommitted();
     }
 
     /** That call has ended. */
@@ -445,6 +472,7 @@ public final class UndoLog extends EntryStack {
             slot.patience = ScopeSlot.PATIENCE;
             keepsAll = false;
             written = null;
+            redo = null;
             arrays.clear();
             interim.clear();
             clear();

@@ -29,7 +29,7 @@ class AtomicRecoveryTest {
     /** Has all of the second unit on the disk, but not the record that decides. */
     private static final class Undecided extends PassedOn {
         private long last;
-        private int units;
+        private int commits;
         private boolean ended;
 
         Undecided(Store store) {
@@ -41,7 +41,7 @@ class AtomicRecoveryTest {
             if (ended) {
                 return last; // Nor does a mark come that it was taken back.
             }
-            if (type == RecordType.UNIT && ++units == 2) {
+            if (type == RecordType.COMMIT && ++commits == 4) {
                 store.awaitDurable(last);
                 ended = true;
                 throw new StoreException("the process ends here", null);
@@ -63,9 +63,12 @@ class AtomicRecoveryTest {
             one.add("nut", 5);
             Depot.move(one, other, "nut", 1);
             oneThen = one.toString();
-            assertThatThrownBy(() -> Depot.move(one, other, "gear", 2))
+            assertThatThrownBy(() -> Depot.run(() -> {
+                        Depot.move(one, other, "gear", 2);
+                        other.add("too long for one record".repeat(1_000), 1);
+                    }))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageStartingWith("Depot.move(Stock,Stock,String,long) has not happened");
+                    .hasMessageStartingWith("Depot.run(Runnable) has not happened");
             assertThat(one).hasToString(oneThen);
         }
         disk.crash(NOTHING_UNSAFE_KEPT);

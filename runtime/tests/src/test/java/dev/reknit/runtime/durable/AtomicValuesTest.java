@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -66,7 +67,7 @@ class AtomicValuesTest {
         }
     }
 
-    @Checkpointed(name = "histogram")
+    @Checkpointed(name = "histogram", journal = JournalMode.CALLS)
     static final class Histogram {
         private final AtomicLongArray counts = new AtomicLongArray(2);
 

@@ -171,11 +171,8 @@ class CollectionEditsTest {
             Crate crate = new Crate();
             crate.fill(kind, size);
             Checkpoints.checkpoint(crate);
-            if (kind == CollectionKind.BYTE_ARRAY) {
-                crate.putAndCount(0); // Its first change is written whole.
-                Checkpoints.checkpoint(crate);
-            }
-            // In this order, because an atomic call directly after a checkpoint repeats the objects in it.
+            crate.putAndCount(size + 3); // The first change after a full checkpoint is written whole.
+            Checkpoints.checkpoint(crate);
             long asValues = store.objectBytesOf(() -> crate.putAndCount(size + 2));
             long atomic = store.objectBytesOf(() -> crate.atomically(all -> kind.put(all, size + 1)));
             long increment = store.objectBytesOf(() -> Checkpoints.checkpoint(crate));

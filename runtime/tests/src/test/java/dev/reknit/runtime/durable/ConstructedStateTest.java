@@ -1,12 +1,13 @@
 package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
-import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
@@ -111,18 +112,15 @@ class ConstructedStateTest {
     }
 
     @Test
-    void stateThatCannotBeSaved_isToldAtTheFirstCall_andLivesByItsJournal() {
+    void stateThatCannotBeSaved_rollsTheFirstCallBack() {
         Runnable lambda = () -> {};
         World world = new World(disk);
         Account account = new Account("ann", 0, lambda);
-        account.add(5);
-        account.add(5);
-        assertThat(world.events(CheckpointEvent.Failed.class)).hasSize(1);
+        assertThatThrownBy(() -> account.add(5))
+                .isInstanceOf(StateCaptureException.class)
+                .hasMessageContaining("Account.notes[0]");
+        assertThat(account.cents).isZero();
         world.crash(disk, 0);
-
-        try (World next = new World(disk)) {
-            assertThat(new Account("ann", 0, lambda).cents).isEqualTo(10);
-        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.List;
@@ -39,7 +40,7 @@ class CopiedFieldsTest {
         public int price;
     }
 
-    @Checkpointed(name = "hall")
+    @Checkpointed(name = "hall", journal = JournalMode.CALLS)
     public static class Hall {
         public static final String NOBODY = "nobody";
 
@@ -86,7 +87,7 @@ class CopiedFieldsTest {
     }
 
     /** Its list is copied with all elements, but comes back as one that has only those copied which it hands out. */
-    @Checkpointed(name = "annex")
+    @Checkpointed(name = "annex", journal = JournalMode.CALLS)
     static final class Annex {
         private final Wing wing = new Wing();
 

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -30,7 +31,7 @@ class CopiedValuesTest {
         DATE
     }
 
-    @Checkpointed(name = "minutes")
+    @Checkpointed(name = "minutes", journal = JournalMode.CALLS)
     @SuppressWarnings({"JavaUtilDate", "JdkObsolete"}) // the point of it
     static final class Minutes {
         private final StringBuilder text = new StringBuilder("at ");

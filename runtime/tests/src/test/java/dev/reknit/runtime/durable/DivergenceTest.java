@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
@@ -20,7 +21,7 @@ class DivergenceTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    @Checkpointed(name = "tickets")
+    @Checkpointed(name = "tickets", journal = JournalMode.CALLS)
     static class Tickets extends Shelf {
         Tickets() {
             super("main");
@@ -39,7 +40,7 @@ class DivergenceTest {
         }
     }
 
-    @Checkpointed(name = "tickets", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "tickets", onDivergence = OnDivergence.REFUSE, journal = JournalMode.CALLS)
     static final class Strict extends Tickets {}
 
     private void openThree(Supplier<Tickets> constructor) {

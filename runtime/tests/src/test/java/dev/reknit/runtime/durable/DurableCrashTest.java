@@ -2,19 +2,22 @@ package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.JournalMode;
 import dev.reknit.testkit.crash.CrashSuite;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Durable objects, crashed at each operation on files. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class DurableCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
-    @Test
-    void crashAtEachOperation_keepsWhatWasAcknowledgedAndABeginning() {
-        CrashSuite suite = CrashSuite.of(DurableScenario::new);
+    @ParameterizedTest
+    @EnumSource(names = {"EFFECTS", "CALLS"})
+    void crashAtEachOperation_keepsWhatWasAcknowledgedAndABeginning(JournalMode mode) {
+        CrashSuite suite = CrashSuite.of(() -> new DurableScenario(mode));
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).run()
                 : suite.seeds(0, 3).operations(9).secondCrashes(900).run();

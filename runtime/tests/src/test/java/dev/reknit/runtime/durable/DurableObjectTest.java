@@ -149,12 +149,13 @@ class DurableObjectTest {
         World between = new World(disk);
         Stock again = new Stock("main");
         assertThat(again).hasToString(then);
+        Checkpoints.checkpoint(again); // A full one, since the log had more than the files.
         again.take("last", 1);
         Checkpoints.checkpoint(again);
         then = again.toString();
         assertThat(between.events(CheckpointEvent.Written.class))
                 .extracting(CheckpointEvent.Written::full)
-                .containsExactly(false);
+                .containsExactly(true, false);
         between.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World after = new World(disk)) {
             assertThat(new Stock("main")).hasToString(then);
@@ -179,7 +180,7 @@ class DurableObjectTest {
     @Test
     void callThatDidSomethingElseWhenRunAgain_isTold() {
         World before = new World(disk);
-        Stock stock = new Stock("main");
+        Stock stock = new CommandStock("main");
         stock.add("nut", 2);
         Stock.OUTSIDE.set(() -> {
             stock.count(5); // As a method does that reads what is nobody's state.
@@ -194,7 +195,7 @@ class DurableObjectTest {
         stock.add("nut", 1);
         before.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World after = new World(disk)) {
-            assertThat(new Stock("main").total()).isEqualTo(3);
+            assertThat(new CommandStock("main").total()).isEqualTo(3);
             assertThat(after.events(RecoveryEvent.Diverged.class))
                     .extracting(RecoveryEvent.Diverged::method)
                     .containsExactly("Stock.take(String,long)", "Stock.add(String,long)"); // It meets another total.

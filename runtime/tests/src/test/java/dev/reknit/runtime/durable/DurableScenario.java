@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.JournalMode;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.store.Folder;
@@ -22,8 +23,14 @@ final class DurableScenario implements CrashScenario {
     /** They have a thread each, and there are many thousands of them. */
     private final List<World> vanished = new ArrayList<>();
 
+    private final JournalMode mode;
+
+    DurableScenario(JournalMode mode) {
+        this.mode = mode;
+    }
+
     /** What is known of one object by those who used it. */
-    private static final class History {
+    private final class History {
         final String name;
         final List<String> states = new ArrayList<>();
         int acknowledged;
@@ -35,7 +42,7 @@ final class DurableScenario implements CrashScenario {
 
         /** The object in a new process. */
         Stock open(World world) {
-            Stock stock = new Stock(name);
+            Stock stock = mode == JournalMode.CALLS ? new CommandStock(name) : new Stock(name);
             List<String> possible = states.subList(acknowledged, states.size());
             assertThat(possible)
                     .as("after %s acknowledged states", acknowledged + 1)

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.JournalMode;
 import dev.reknit.testkit.crash.CrashSuite;
 
 /** The crash suite of durable objects in its shortest form, to be run on code with a defect. */
@@ -9,7 +10,9 @@ public final class DurableSuite implements Runnable {
 
     @Override
     public void run() {
-        CrashSuite suite = CrashSuite.of(DurableScenario::new).seeds(0, 2).secondCrashes(1_000);
+        CrashSuite suite = CrashSuite.of(() -> new DurableScenario(JournalMode.EFFECTS))
+                .seeds(0, 2)
+                .secondCrashes(1_000);
         // A sparse pass first: it reaches the late operations, where most defects show, much sooner.
         CrashSuite.Report unused = suite.operations(17).run();
         unused = suite.operations(1).run();

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
@@ -20,12 +21,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Journaled calls within other calls, which change the state before, between and behind them, and may fail. */
 @SuppressWarnings("JavaUtilDate") // It is copied.
+@ParameterizedClass
+@EnumSource(names = {"EFFECTS", "CALLS"})
 class EnclosedCallsTest {
+    @Parameter
+    JournalMode mode;
+
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 400 : 40;
     private static final int KINDS = 8;
@@ -42,7 +51,7 @@ class EnclosedCallsTest {
     }
 
     @Checkpointed(name = "shop")
-    static final class Shop {
+    static class Shop {
         private final List<Part> parts = new ArrayList<>();
         private final List<String> lines = new ArrayList<>();
         private final Map<Integer, Integer> stock = new TreeMap<>();
@@ -118,7 +127,7 @@ class EnclosedCallsTest {
 
     @Test
     void callBeforeOneWithAMutableArgument_isThere() {
-        Shop shop = new Shop(1);
+        Shop shop = shop(1);
         shop.count();
         shop.within(() -> {
             shop.book(6, List.of(), false);
@@ -148,7 +157,7 @@ class EnclosedCallsTest {
 
     @Test
     void callsAloneWithinAnother_areNotSavedAsValues() {
-        Shop shop = new Shop(1);
+        Shop shop = shop(1);
         shop.count();
         shop.within(() -> IntStream.range(0, 50).forEach(each -> shop.count()));
 
@@ -166,7 +175,7 @@ class EnclosedCallsTest {
             world.close();
             disk = new SimulatedDisk();
             world = new World(disk);
-            Shop shop = new Shop(size);
+            Shop shop = shop(size);
             History history = new History(shop, new Random(seed));
             history.play();
 
@@ -260,10 +269,21 @@ class EnclosedCallsTest {
         world.close();
     }
 
+    @Checkpointed(name = "shop", journal = JournalMode.CALLS)
+    static final class CommandShop extends Shop {
+        CommandShop(int size) {
+            super(size);
+        }
+    }
+
+    private Shop shop(int size) {
+        return mode == JournalMode.CALLS ? new CommandShop(size) : new Shop(size);
+    }
+
     private Shop afterCrash(int size) {
         world.crash(disk, NOTHING_UNSAFE_KEPT);
         world = new World(disk);
-        Shop shop = new Shop(size);
+        Shop shop = shop(size);
         assertThat(world.events(RecoveryEvent.Diverged.class)).isEmpty();
         return shop;
     }

@@ -107,13 +107,13 @@ class HandoverTest {
         }
     }
 
-    /** Leaves a checkpoint, and a call behind it. */
+    /** Leaves a checkpoint that the next one builds on. */
     private void begin(Way way) {
         World world = new World(disk);
         Diary diary = new Diary("ann");
         diary.note("first");
-        Checkpoints.checkpoint(diary);
         diary.note("second");
+        Checkpoints.checkpoint(diary);
         if (way == Way.MADE_FOR_ANOTHER) {
             new Shelf().put(diary);
         }

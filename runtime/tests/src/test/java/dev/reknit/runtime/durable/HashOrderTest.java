@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ class HashOrderTest {
 
     private static final AtomicBoolean BACKWARDS = new AtomicBoolean();
 
-    @Checkpointed(name = "club")
+    @Checkpointed(name = "club", journal = JournalMode.CALLS)
     static final class Club {
         private final Map<Integer, Integer> fixedMap = new HashMap<>();
         private final Map<Integer, Integer> fixedCopy = new HashMap<>();
@@ -123,7 +124,7 @@ class HashOrderTest {
         }
     }
 
-    @Checkpointed(name = "bill")
+    @Checkpointed(name = "bill", journal = JournalMode.CALLS)
     static final class Bill {
         private final List<Map<String, Long>> kinds = new ArrayList<>();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -21,7 +22,7 @@ class JournalEvolutionTest {
         long value;
     }
 
-    @Checkpointed(name = "sum")
+    @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     static final class First extends Sum {
         @Journaled
         void add(int amount) {
@@ -30,7 +31,7 @@ class JournalEvolutionTest {
     }
 
     /** The method has another name, a wider parameter, and one more. */
-    @Checkpointed(name = "sum")
+    @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class Renamed extends Sum {
         @Journaled(name = "add")
@@ -40,7 +41,7 @@ class JournalEvolutionTest {
     }
 
     /** The parameter has another name. */
-    @Checkpointed(name = "sum")
+    @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class OtherName extends Sum {
         @Journaled
@@ -50,7 +51,7 @@ class JournalEvolutionTest {
     }
 
     /** The parameter is gone, and two others have come. */
-    @Checkpointed(name = "sum")
+    @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class OtherParameters extends Sum {
         @Journaled
@@ -60,7 +61,7 @@ class JournalEvolutionTest {
     }
 
     /** The method means something else, and the old one is gone. */
-    @Checkpointed(name = "sum")
+    @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class Changed extends Sum {
         @Journaled(version = 2)

@@ -145,7 +145,7 @@ class ManyObjectsTest {
     void longRecovery_tellsHowFarItIs() {
         int calls = 9_000;
         World before = world();
-        Stock stock = new Stock("main");
+        Stock stock = new CommandStock("main");
         for (int i = 0; i < calls; i++) {
             stock.take("item " + i % 10, 1);
         }
@@ -156,7 +156,7 @@ class ManyObjectsTest {
                 time.advance(Duration.ofMillis(2));
                 return false;
             });
-            assertThat(new Stock("main")).hasToString(then);
+            assertThat(new CommandStock("main")).hasToString(then);
             assertThat(after.events(RecoveryEvent.GoesOn.class))
                     .extracting(RecoveryEvent.GoesOn::done)
                     .containsExactly(4_096L, 8_192L);

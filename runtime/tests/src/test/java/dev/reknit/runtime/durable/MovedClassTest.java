@@ -158,21 +158,16 @@ class MovedClassTest {
     }
 
     @Test
-    void olderProgramThatRanAgain_isFoundOut() {
+    void olderProgram_cannotContinueFromAnOutdatedState() {
         first();
         crash(() -> {
             Moved second = new Moved.Second("a");
             second.count(1);
             Checkpoints.checkpoint(second);
         });
-        crash(() -> {
-            Moved first = new Moved.First("a");
-            first.count(100);
-            Checkpoints.checkpoint(first);
-        });
-        crash(() -> assertThatThrownBy(() -> new Moved.Second("a"))
+        crash(() -> assertThatThrownBy(() -> new Moved.First("a"))
                 .isInstanceOf(StateRecoveryException.class)
-                .hasMessageContaining("an older one ran again"));
+                .hasMessageContaining("it was saved as " + Moved.Second.class.getName()));
     }
 
     @Test

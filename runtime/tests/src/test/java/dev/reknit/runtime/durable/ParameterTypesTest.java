@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.FormerNames;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.encoding.ParameterTypes;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -28,7 +29,7 @@ class ParameterTypesTest {
 
     record Box<T>(T content) {}
 
-    @Checkpointed
+    @Checkpointed(journal = JournalMode.CALLS)
     abstract static class Repository<K> {
         final Set<K> keys = new HashSet<>();
 
@@ -43,7 +44,7 @@ class ParameterTypesTest {
         }
     }
 
-    @Checkpointed(name = "stock")
+    @Checkpointed(name = "stock", journal = JournalMode.CALLS)
     static final class ByInteger extends Repository<Integer> {
         @Journaled
         void addAll(Map<String, List<Integer>> byShelf, Optional<Integer> more) {
@@ -57,7 +58,7 @@ class ParameterTypesTest {
         }
     }
 
-    @Checkpointed(name = "stock")
+    @Checkpointed(name = "stock", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class ByLong extends Repository<Long> {
         @Journaled
@@ -72,7 +73,7 @@ class ParameterTypesTest {
         }
     }
 
-    @Checkpointed(name = "stock")
+    @Checkpointed(name = "stock", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class ByText extends Repository<String> {}
 

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ class PlainCollectionsTest {
         int id;
     }
 
-    @Checkpointed(name = "desk")
+    @Checkpointed(name = "desk", journal = JournalMode.CALLS)
     static final class Desk {
         private final List<Integer> fixed = numbers().collect(Collectors.toList());
         private List<Integer> list = List.of();

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -23,7 +24,7 @@ class RegionTest {
     private final Locale locale = Locale.getDefault();
     private final TimeZone zone = TimeZone.getDefault();
 
-    @Checkpointed(name = "diary")
+    @Checkpointed(name = "diary", journal = JournalMode.CALLS)
     static final class Diary extends Shelf {
         Diary() {
             super("main");

@@ -86,7 +86,7 @@ class ReturnedCallsTest {
     }
 
     private static String makeCalls(int behind) {
-        Stock stock = new Stock("main");
+        Stock stock = new CommandStock("main");
         stock.add("nut", 3);
         stock.take("nut", 1);
         for (int i = 0; i < behind; i++) {
@@ -104,7 +104,7 @@ class ReturnedCallsTest {
         Stock.OUTSIDE.set(() -> true);
         try (World world = new World(disk)) {
             Throwable[] thrown = new Throwable[1];
-            assertThatThrownBy(() -> new Stock("main"))
+            assertThatThrownBy(() -> new CommandStock("main"))
                     .isInstanceOf(StateRecoveryException.class)
                     .satisfies(each -> thrown[0] = each);
             assertThat(world.events(RecoveryEvent.GaveUp.class)).isEmpty();
@@ -127,7 +127,7 @@ class ReturnedCallsTest {
                     .hasRootCauseMessage("the outside is not there");
         }
         try (World world = new World(disk)) {
-            assertThat(new Stock("main")).hasToString(then);
+            assertThat(new CommandStock("main")).hasToString(then);
         }
     }
 
@@ -137,7 +137,7 @@ class ReturnedCallsTest {
         Throwable refused = refused();
         assertThat(refused).hasMessageContaining("Whether it did so at first is not known");
         try (World world = new World(disk)) {
-            assertThat(new Stock("main")).as("it returned").hasToString(then);
+            assertThat(new CommandStock("main")).as("it returned").hasToString(then);
         }
     }
 
@@ -146,7 +146,7 @@ class ReturnedCallsTest {
         String unused = afterCallsOfTheFirstVersion(0);
         giveUp(positionIn(refused()));
         try (World world = new World(disk)) {
-            assertThat(new Stock("main").goods()).hasToString("{nut=7}");
+            assertThat(new CommandStock("main").goods()).hasToString("{nut=7}");
         }
     }
 
@@ -155,7 +155,7 @@ class ReturnedCallsTest {
         String then = afterCallsOfTheFirstVersion(2);
         assertThat(refused()).hasMessageContaining("and did not at first");
         try (World world = new World(disk)) {
-            assertThat(new Stock("main")).hasToString(then);
+            assertThat(new CommandStock("main")).hasToString(then);
         }
     }
 
@@ -168,7 +168,7 @@ class ReturnedCallsTest {
         }
         assertThat(refused()).hasMessageContaining("and did not at first");
         try (World world = new World(disk)) {
-            assertThat(new Stock("main")).hasToString(then);
+            assertThat(new CommandStock("main")).hasToString(then);
         }
     }
 
@@ -176,7 +176,7 @@ class ReturnedCallsTest {
         Stock.OUTSIDE.set(() -> true);
         World world = new World(disk);
         world.environment().configuration().set("reknit.store.default.giveUp", position + ", 999999");
-        Stock stock = new Stock("main");
+        Stock stock = new CommandStock("main");
         assertThat(world.events(RecoveryEvent.GaveUp.class))
                 .singleElement()
                 .satisfies(each -> assertThat(each.position()).isEqualTo(position));
@@ -190,7 +190,7 @@ class ReturnedCallsTest {
         String unused = afterCalls(2);
         giveUp(positionIn(refused()));
         try (World world = new World(disk)) {
-            assertThat(new Stock("main").goods()).isEqualTo(Map.of("nut", 7L, "bolt", 2L));
+            assertThat(new CommandStock("main").goods()).isEqualTo(Map.of("nut", 7L, "bolt", 2L));
         }
     }
 
@@ -198,7 +198,7 @@ class ReturnedCallsTest {
     @Test
     void callThatCannotBeWritten_isTakenBackAndSaysSo() {
         World world = new World(disk);
-        Stock stock = new Stock("main");
+        Stock stock = new CommandStock("main");
         stock.add("nut", 3);
         String then = stock.toString();
         Stock.OUTSIDE.set(() -> {
@@ -215,14 +215,14 @@ class ReturnedCallsTest {
         Stock.OUTSIDE.remove();
         world.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World after = new World(disk)) {
-            assertThat(new Stock("main")).hasToString(then);
+            assertThat(new CommandStock("main")).hasToString(then);
         }
     }
 
     @Test
     void callWhoseArgumentsDoNotFit_isRefusedBeforeItsBody() {
         try (World world = new World(disk)) {
-            Stock stock = new Stock("main");
+            Stock stock = new CommandStock("main");
             assertThatThrownBy(() -> stock.add("n".repeat(5_000), 1))
                     .isInstanceOf(StateCaptureException.class)
                     .hasMessageContaining("segmentBytes");

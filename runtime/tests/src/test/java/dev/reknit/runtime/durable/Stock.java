@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** A durable object: what is in stock, by name. */
 @Checkpointed(name = "stock", keep = 2)
 @FormerNames("stock") // as the class is called in the golden store
-final class Stock {
+class Stock {
     /** Whether {@link #take} fails for a reason outside, which is not there when the call is run again. */
     static final ThreadLocal<BooleanSupplier> OUTSIDE = ThreadLocal.withInitial(() -> () -> false);
 

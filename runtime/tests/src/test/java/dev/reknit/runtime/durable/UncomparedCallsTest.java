@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.event.RecoveryEvent;
@@ -103,7 +104,7 @@ class UncomparedCallsTest {
         private @Nullable StringBuilder text;
     }
 
-    @Checkpointed(name = "gauge")
+    @Checkpointed(name = "gauge", journal = JournalMode.CALLS)
     static final class Gauge {
         @Key
         private final String name;

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.runtime.event.RecoveryEvent;
@@ -95,7 +96,7 @@ class UnsteadyOrderTest {
         private int seat;
     }
 
-    @Checkpointed(name = "hall", onDivergence = OnDivergence.REFUSE)
+    @Checkpointed(name = "hall", onDivergence = OnDivergence.REFUSE, journal = JournalMode.CALLS)
     static final class Hall {
         private final List<Guest> arrived = new ArrayList<>();
         private final List<Object> called = new ArrayList<>();

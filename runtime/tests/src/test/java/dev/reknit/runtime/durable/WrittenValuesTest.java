@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Durability;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -98,7 +99,7 @@ class WrittenValuesTest {
         }
     }
 
-    @Checkpointed(name = "bill")
+    @Checkpointed(name = "bill", journal = JournalMode.CALLS)
     static final class Bill {
         private int price;
         private double rate;

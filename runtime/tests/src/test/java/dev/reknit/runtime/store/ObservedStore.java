@@ -2,9 +2,11 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,7 +27,7 @@ public final class ObservedStore extends ForwardingStore {
         this.archived = archived;
     }
 
-    /** Fails the next atomic call after its changes are in the log. */
+    /** Fails the next atomic call after its changes are encoded. */
     public void rejectNextDecision() {
         rejectsDecision.set(true);
     }
@@ -51,7 +53,12 @@ public final class ObservedStore extends ForwardingStore {
         RecordReader count =
                 (position, type, data) -> bytes.addAndGet(type >= RecordSink.OBJECTS ? data.remaining() : 0);
         read(Math.max(from, first()), (position, type, data) -> {
-            if (type == RecordType.CHECKPOINT) {
+            if (type == RecordType.COMMIT) {
+                CommitRecord.read(data)
+                        .sections()
+                        .forEach(each -> each.forEach(
+                                (kind, chunk, length) -> count.read(position, kind, ByteBuffer.wrap(chunk))));
+            } else if (type == RecordType.CHECKPOINT) {
                 count.read(position, LoggedPart.read(data).type(), data);
             }
         });
@@ -61,7 +68,7 @@ public final class ObservedStore extends ForwardingStore {
 
     @Override
     public long append(int type, RecordWriter data, Durability durability) {
-        if (type == RecordType.UNIT && rejectsDecision.getAndSet(false)) {
+        if (type == RecordType.COMMIT && rejectsDecision.getAndSet(false)) {
             throw new StoreException("the decision is rejected", null);
         }
         return super.append(type, data, durability);

@@ -1,0 +1,19 @@
+package dev.reknit.runtime.journal;
+
+import dev.reknit.runtime.state.RedoListener;
+import dev.reknit.runtime.state.Scope;
+import dev.reknit.runtime.state.UndoLog;
+
+/**
+ * Logs the journaled calls of one object as redo records.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public interface EffectLogging extends RedoListener {
+    /**
+     * Begins a call that is within no other journaled or atomic one.
+     *
+     * @param waits whether the call itself waits for the fsync; otherwise {@link JournalGate#awaitSafe} does
+     */
+    JournalGate.JournaledCall open(JournaledMethod method, Scope scope, UndoLog log, boolean waits);
+}

@@ -1,0 +1,307 @@
+package dev.reknit.runtime.journal;
+
+import dev.reknit.Durability;
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.store.RecordWriter;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFailedException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of one durable object in the log of its store. Guarded by the object's lock, so the records are in the
+ * order of the changes.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class ObjectLog {
+    private static final byte[] NO_CLASSES = new ClassTable().describe(0);
+
+    /** Null if a cluster logs the calls. */
+    private final @Nullable Store store;
+
+    private final int maxRecordBytes;
+    private final LogIndex index;
+    private final String name;
+    private final @Nullable String key;
+
+    /** A position before that of the record that is being appended; 0 if there is none. Read by any thread. */
+    private final AtomicLong appending = new AtomicLong();
+
+    private long number;
+    private @Nullable LoggedObject logged;
+    private long hash;
+
+    /** Whether this process has declared the object since its last checkpoint file. */
+    private boolean isDeclared;
+
+    /** Whether a reader may start after the last declaration of methods and classes. */
+    private boolean isCut;
+
+    /** Why calls are rejected; null if they are accepted. */
+    private volatile @Nullable String closed = "it is being constructed";
+
+    /** Whether the store has failed, and is configured to let the object continue in memory. */
+    private boolean inMemoryOnly;
+
+    ObjectLog(@Nullable Store store, LogIndex index, String name, @Nullable String key) {
+        this.store = store;
+        this.maxRecordBytes = store == null ? 0 : store.maxRecordBytes();
+        this.index = index;
+        this.name = name;
+        this.key = key;
+    }
+
+    /** Continues from a recovered state; returns the index entry, or null if the log has no record of the object. */
+    @Nullable
+    LoggedObject resume(long knownNumber, long knownHash) {
+        number = knownNumber != 0 ? knownNumber : index.numberOf(name, key);
+        logged = index.find(number);
+        hash = knownHash;
+        return logged;
+    }
+
+    void open() {
+        closed = null;
+    }
+
+    /** Rejects journaled calls from now on; a running one continues. */
+    public void close(String why) {
+        closed = why;
+    }
+
+    boolean isClosed() {
+        return closed != null;
+    }
+
+    /** Returns the hash of the calls that were logged as commands. Each saved state carries it. */
+    public long hash() {
+        return hash;
+    }
+
+    void hash(long now) {
+        hash = now;
+    }
+
+    /** Returns the maximum length of a record's data. */
+    public int maxRecordBytes() {
+        return maxRecordBytes;
+    }
+
+    /** Notes a checkpoint file. The log before it may be pruned, so the object is declared again. */
+    public void cut() {
+        isCut = true;
+        isDeclared = false;
+    }
+
+    boolean takeCut() {
+        boolean was = isCut;
+        isCut = false;
+        return was;
+    }
+
+    /** Returns the object's number, after declaring the object if necessary. */
+    public long declared() {
+        if (!isDeclared) {
+            declareIdentity();
+        }
+        return number;
+    }
+
+    private void declareIdentity() {
+        declare(new Declaration(number, true, name, key, List.of(), null), NO_CLASSES);
+        isCut = true;
+    }
+
+    void declare(Declaration declaration, byte[] classes) {
+        long unused = append(
+                RecordType.DECLARATION,
+                to -> {
+                    declaration.write(to);
+                    to.put(classes);
+                },
+                position -> {
+                    number = declaration.objectAt(position);
+                    logged = index.declared(position, declaration);
+                });
+        isDeclared = true;
+    }
+
+    /**
+     * Rejects a call before its body runs if the store has failed. Only an append shows whether a failed store rejects
+     * records or discards them.
+     */
+    public void checkWritable(JournaledMethod method) {
+        if (!inMemoryOnly && store().failure() != null) {
+            try {
+                declareIdentity();
+            } catch (StoreException unwritten) {
+                throw notMade(method, unwritten);
+            }
+            inMemoryOnly = true;
+        }
+    }
+
+    LoggedObject logged() {
+        return Objects.requireNonNull(logged);
+    }
+
+    long append(int type, RecordWriter record, LongConsumer note) {
+        beginAppend();
+        try {
+            long position = store().append(type, record, Durability.ASYNC);
+            note.accept(position);
+            return position;
+        } finally {
+            endAppend();
+        }
+    }
+
+    /** Keeps the next records from being pruned, until the index has them and {@link #endAppend} is called. */
+    public void beginAppend() {
+        appending.setRelease(store().durable() + 1);
+    }
+
+    /** Enters a {@link CommitRecord} into the index. */
+    public void committed(long position, long spilledAt, boolean isOfCall) {
+        logged().committed(position, spilledAt, isOfCall);
+        isCut = true;
+    }
+
+    /** Ends {@link #beginAppend}. */
+    public void endAppend() {
+        appending.setRelease(0);
+    }
+
+    /**
+     * Waits until the record of a call is as durable as its method requires.
+     *
+     * @throws StoreException if the store fails first; the outcome is unknown then
+     */
+    public void awaitCall(long position, JournaledMethod method) {
+        try {
+            await(position, method.durability());
+        } catch (StoreException unsafe) {
+            throw withContext(
+                    method + " on " + this
+                            + " was made, and it is not known whether it will be there when the object is recovered: ",
+                    unsafe);
+        }
+    }
+
+    /** Its number in the log; 0 if it was never declared. */
+    public long number() {
+        return number;
+    }
+
+    /** The position of its last record; 0 if it has none. */
+    public long last() {
+        return logged == null ? 0 : logged.last();
+    }
+
+    /**
+     * Appends a checkpoint of the object, which was {@link #declared}, and cuts.
+     *
+     * @param types of its records
+     * @param records what is in each; cut where a record of the log cannot be so long
+     * @param ofUnit whether it counts only if an atomic unit is kept
+     * @return its position
+     * @throws StoreException if it cannot be written
+     */
+    public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
+        int most = maxRecordBytes - LoggedPart.BYTES;
+        long last = 0;
+        for (int i = 0; i < records.size(); i++) {
+            byte[] record = records.get(i);
+            int from = 0;
+            do {
+                int at = from;
+                int length = Math.min(most, record.length - at);
+                boolean isLast = i == records.size() - 1 && at + length == record.length;
+                LoggedPart part = new LoggedPart(number, i == 0 && at == 0, isLast, at > 0, ofUnit, types.get(i));
+                last = append(
+                        RecordType.CHECKPOINT,
+                        to -> {
+                            part.write(to);
+                            to.put(record, at, length);
+                        },
+                        position -> logged().checkpointed(position, part));
+                from += length;
+            } while (from < record.length);
+        }
+        isCut = true;
+        return last;
+    }
+
+    /** A position from which on there may be records of it that the index does not have yet; 0 if there are none up to what the store knows to be safe. */
+    public long unsettledFrom() {
+        return appending.getAcquire();
+    }
+
+    /** No checkpoint is left from before a position. */
+    public void forgetBefore(long position) {
+        if (logged != null) {
+            logged.forgetBefore(position);
+        }
+    }
+
+    /** Appends the mark that a call did not happen, or that a checkpoint has what did not; the position of the mark. */
+    public long abort(long entry) {
+        return append(RecordType.ABORT, to -> writeMark(to, entry), position -> logged().aborted(position, entry));
+    }
+
+    private void writeMark(ByteBuffer to, long entry) {
+        to.putLong(number);
+        to.putLong(entry);
+    }
+
+    /** Returns the same kind of failure, with a text before its message. */
+    public static StoreException withContext(String what, StoreException why) {
+        return why instanceof StoreFailedException
+                ? new StoreFailedException(what + why.getMessage(), why)
+                : new StoreException(what + why.getMessage(), why);
+    }
+
+    /**
+     * Whether calls may be made.
+     *
+     * @throws IllegalStateException if not; says why
+     */
+    public void checkOpen(JournaledMethod method) {
+        String why = closed;
+        if (why != null) {
+            throw new IllegalStateException(method + " on " + this + " cannot be called: " + why);
+        }
+    }
+
+    /** Returns the failure of a call whose record could not be appended. */
+    public StoreException notMade(JournaledMethod method, StoreException why) {
+        return withContext(method + " on " + this + " has not happened, since it cannot be written to the log: ", why);
+    }
+
+    /**
+     * Returns when a record is as safe as a method wants it.
+     *
+     * @throws StoreException if that will never be
+     */
+    public void await(long position, Durability durability) {
+        if (durability != Durability.ASYNC) {
+            store().awaitDurable(position, durability);
+        }
+    }
+
+    Store store() {
+        return Objects.requireNonNull(store);
+    }
+
+    /** The object, for messages: {@code OrderBook "main"}. */
+    @Override
+    public String toString() {
+        return key == null ? name : name + " \"" + key + "\"";
+    }
+}

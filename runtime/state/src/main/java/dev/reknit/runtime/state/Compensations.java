@@ -1,0 +1,44 @@
+package dev.reknit.runtime.state;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The durable objects that have committed within one scope. A rollback of the scope has to commit them again. */
+final class Compensations {
+    private Set<RedoListener> committed = Set.of();
+
+    void add(RedoListener listener) {
+        if (committed.isEmpty()) {
+            committed = new LinkedHashSet<>();
+        }
+        committed.add(listener);
+    }
+
+    /** Ends the scope. Its commits may include changes of the enclosing one, so they pass on after a rollback, too. */
+    void end(@Nullable Compensations enclosing) {
+        if (!committed.isEmpty()) {
+            if (enclosing != null) {
+                committed.forEach(enclosing::add);
+            }
+            committed = Set.of();
+        }
+    }
+
+    /** Returns the tasks to run when the entries from a mark on and the given touches have been rolled back. */
+    List<Runnable> prepare(UndoLog log, int from, List<Touch> touched) {
+        if (committed.isEmpty()) {
+            return List.of();
+        }
+        List<Runnable> tasks = new ArrayList<>();
+        for (RedoListener each : committed) {
+            tasks.add(each.compensate(log, to -> {
+                log.changedSince(from, to);
+                touched.forEach(touch -> to.changed(touch.object));
+            }));
+        }
+        return tasks;
+    }
+}

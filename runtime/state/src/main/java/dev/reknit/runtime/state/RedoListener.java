@@ -1,0 +1,25 @@
+package dev.reknit.runtime.state;
+
+import java.util.function.Consumer;
+
+/**
+ * Writes the changes of a journaled call to the log before its scope ends.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public interface RedoListener {
+    /**
+     * Commits the changes of the innermost scope. If this throws, the scope is rolled back.
+     *
+     * @param from where the entries of the scope begin, for {@link UndoLog#changedSince}
+     */
+    void commit(UndoLog log, int from);
+
+    /**
+     * Prepares for the rollback of a scope that encloses a commit. The object's lock may not be held.
+     *
+     * @param restored names the objects that the rollback will restore; valid during this call only
+     * @return the task that commits the restored state, to be run after the rollback; it does not throw
+     */
+    Runnable compensate(UndoLog log, Consumer<ChangedObjects> restored);
+}

@@ -1,0 +1,12 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
+
+/** A stock that logs its calls as commands. */
+@Checkpointed(name = "stock", journal = JournalMode.CALLS)
+final class CommandStock extends Stock {
+    CommandStock(String name) {
+        super(name);
+    }
+}
