@@ -112,7 +112,9 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     /** Returns the label of a method that is given as {@code Class.method(parameters)}. */
     public static byte[] labelOf(String method) {
         int parameters = method.indexOf('(');
-        return (parameters < 0 ? method : method.substring(0, parameters)).getBytes(StandardCharsets.UTF_8);
+        String name = parameters < 0 ? method : method.substring(0, parameters);
+        int outer = name.lastIndexOf('$', name.lastIndexOf('.') - 2);
+        return name.substring(outer + 1).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Writes the fields that precede the sections. */

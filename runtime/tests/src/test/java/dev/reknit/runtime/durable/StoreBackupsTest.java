@@ -33,6 +33,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,6 +50,8 @@ class StoreBackupsTest {
 
     /** What the object was at each of these backups. */
     private final Map<Backup, String> expected = new HashMap<>();
+
+    private Function<String, Stock> constructor = Stock::new;
 
     private Backup backUp(World world, Stock north) {
         Backup backup = StoreBackups.backUp(backups, store(world), BackupOptions.DEFAULTS);
@@ -73,7 +76,7 @@ class StoreBackupsTest {
     }
 
     /** What the object is in each backup that a schedule has made, by their numbers. */
-    private static Map<Long, String> restored(Path folder, Set<Long> but) throws IOException {
+    private Map<Long, String> restored(Path folder, Set<Long> but) throws IOException {
         Map<Long, String> states = new TreeMap<>();
         try (BackupRepository scheduled = look(folder)) {
             for (Backup each : scheduled.backups()) {
@@ -85,7 +88,7 @@ class StoreBackupsTest {
         return states;
     }
 
-    private static String restored(BackupRepository from, Backup backup) throws IOException {
+    private String restored(BackupRepository from, Backup backup) throws IOException {
         SimulatedDisk empty = new SimulatedDisk();
         try (Folder folder = empty.open()) {
             StoreBackups.restore(from, backup, folder);
@@ -98,9 +101,9 @@ class StoreBackupsTest {
     }
 
     /** What an object is in a store that was put back. */
-    private static String restored(SimulatedDisk from) {
+    private String restored(SimulatedDisk from) {
         try (World world = new World(from)) {
-            return new Stock("north").toString();
+            return constructor.apply("north").toString();
         }
     }
 
@@ -343,7 +346,7 @@ class StoreBackupsTest {
             }
             backUp(world, north);
         }
-        expected.clear(); // They would be checked with another class.
+        constructor = CommandStock::new;
         StoreRestore restore = new StoreRestore(backups, first.source(), null).replacing(true);
         restore.all(new StoreBackups.Moment(LATEST, afterCall), new SimulatedDisk().open());
         assertThat(restore.uncertain()).containsExactly(new Identity("stock", "north"));
