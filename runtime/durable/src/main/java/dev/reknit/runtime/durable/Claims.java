@@ -69,7 +69,7 @@ final class Claims {
         WeakReference<DurableObject> mine = new WeakReference<>(durable);
         WeakReference<DurableObject> there = durables.compute(own, (identity, other) -> {
             DurableObject living = other == null || isGone(other) ? null : other.get();
-            boolean isFree = living == null || living.givesWay(durable);
+            boolean isFree = living == null || living.origin().givesWay(durable);
             return isFree && !deleted.containsKey(identity) ? mine : other;
         });
         return there == mine ? null : own;

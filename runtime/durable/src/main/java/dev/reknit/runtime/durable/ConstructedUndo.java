@@ -18,7 +18,7 @@ final class ConstructedUndo extends Undo {
 
     @Override
     protected void undo(UndoLog log) {
-        ((DurableObject) Objects.requireNonNull(log.takeReference())).constructedInVain();
+        ((DurableObject) Objects.requireNonNull(log.takeReference())).origin().constructedInVain();
     }
 
     @Override

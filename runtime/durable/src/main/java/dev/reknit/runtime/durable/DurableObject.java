@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateTypes;
@@ -12,7 +11,6 @@ import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.state.Answer;
 import dev.reknit.runtime.state.ChangedObjects;
-import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Tracked;
@@ -21,9 +19,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -31,8 +27,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runtime knows of one durable object, from its construction on. The object has it with its lock; it refers to the object weakly. What
- * is not said to be otherwise belongs to whoever holds the lock.
+ * One durable object, from its construction on, and the root of all that the runtime knows about it. The object
+ * refers to this through its lock; this refers to the object weakly.
+ *
+ * <p>Its {@link State} only moves forward:
+ *
+ * <pre>
+ * WAITING --recover--&gt; READY --release, delete, close--&gt; CLOSED
+ *    +-----------------------&gt; FAILED ----------------------^
+ * </pre>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>Journaled and atomic calls commit, and checkpoints are taken, only while it is {@code READY}. So a state that was
+ *       not recovered never replaces the saved one.
+ *   <li>A store has at most one {@code READY} object with an identity; see {@link Claims}.
+ *   <li>Its records are appended with its lock held, and awaited after the outermost call has released that.
+ *   <li>While it has changes that the store lacks, the {@link Hold} or the {@link Triggers} keep the object reachable.
+ *   <li>Older checkpoints are pruned only for one that was taken while it was {@linkplain #isSettled settled}.
+ * </ul>
+ *
+ * <p>Guarded by the object's lock, unless stated otherwise.
  */
 final class DurableObject implements JournalOwner {
     /** What is said of {@link State#WAITING}. */
@@ -57,8 +73,7 @@ final class DurableObject implements JournalOwner {
     private final DurableStore store;
     private final Journal journal;
 
-    /** Null if the object logs commands. */
-    private @Nullable RedoJournal redo;
+    private CallJournal calls;
 
     private final StateTypes types;
     private final Triggers triggers;
@@ -67,7 +82,7 @@ final class DurableObject implements JournalOwner {
     private final Hold hold = new Hold(this);
     private final TakenBackParts takenBackParts = new TakenBackParts(this);
     private final ReferredObjects referred = new ReferredObjects(this);
-    private final boolean made;
+    private final ObjectOrigin origin;
 
     private volatile UnsavedState unsaved;
 
@@ -89,8 +104,6 @@ final class DurableObject implements JournalOwner {
     /** Whether a call has changed anything since it was recovered. */
     private boolean used;
 
-    private boolean constructedInUnit;
-
     /** Why it is closed. */
     private volatile String ending = "";
 
@@ -99,15 +112,6 @@ final class DurableObject implements JournalOwner {
 
     /** Whether one of those calls has no {@link Compensation}. */
     private boolean uncompensated;
-
-    /** Whether it has what was saved with another object, and is in no checkpoint of its own yet. */
-    private volatile boolean tookOver;
-
-    /** Whether it was constructed because another object refers to it. */
-    private volatile boolean madeForAnother;
-
-    /** Those that do, as they were recovered. */
-    private final Set<DurableObject> referring = ConcurrentHashMap.newKeySet();
 
     private volatile State state = State.WAITING;
 
@@ -139,7 +143,7 @@ final class DurableObject implements JournalOwner {
             DurableStore store,
             boolean made,
             @Nullable StateTypes known) {
-        this.made = made;
+        this.origin = new ObjectOrigin(this, made);
         this.object = new WeakReference<>(object);
         this.lock = InstanceLock.of(object);
         this.type = type;
@@ -153,7 +157,7 @@ final class DurableObject implements JournalOwner {
                 : StateTypes.of(type.type().getClassLoader(), type.classes(), new References(this));
         this.triggers = new Triggers(this, store.environment());
         this.unsaved = new UnsavedState(this);
-        this.redo = known == null && type.logsEffects() ? new RedoJournal(this) : null;
+        this.calls = known == null && type.logsEffects() ? new RedoJournal(this) : new CommandJournal(this);
     }
 
     /** That of an object; null if it is not durable. */
@@ -207,12 +211,13 @@ final class DurableObject implements JournalOwner {
             if (acts) {
                 store.noteFormerNames(this, past);
             }
-            if (acts && redo != null && recovery.hasReplayed()) {
-                supersedeCommands(redo);
+            if (acts && calls instanceof RedoJournal redo && recovery.hasReplayed()) {
+                redo.supersedeCommands();
             }
-            state = State.READY;
-            journal.open();
-
+            moveTo(State.READY);
+            if (state == State.READY) {
+                journal.open();
+            }
             if (acts) {
                 type.outboxes().keySet().forEach(each -> type.outbox(self, each).open(this, self, each));
             }
@@ -220,22 +225,11 @@ final class DurableObject implements JournalOwner {
                 replicas.recovered(comesBack);
             }
         } catch (Throwable failure) {
-            state = State.FAILED;
+            moveTo(State.FAILED);
             journal.close("its saved state could not be recovered: " + failure.getMessage());
             throw failure;
         } finally {
             lock.unlock();
-        }
-    }
-
-    /** Commits the whole state after a replay, so that the commands never run again. */
-    private void supersedeCommands(RedoJournal effects) {
-        unsaved.renewed();
-        try {
-            effects.flush();
-            store.store().awaitDurable(log().last());
-        } catch (StateCaptureException unsaveable) {
-            store.failed(this, unsaveable); // The commands stay in the log, and journaled calls fail with this reason.
         }
     }
 
@@ -245,8 +239,7 @@ final class DurableObject implements JournalOwner {
             uncompensated = hasUncompensatedChanges() || !log.isCommitted();
             unsettled.incrementAndGet();
         }
-        if (redo != null && log.isCommitted() ? redo.lastCallChanged() : unsaved.committed(log, from)) {
-            logIfDoubted(log, settled);
+        if (calls.callEnded(log, from, settled)) {
             earlyReads.changed();
             if (unsaved.isOnlyHere()) {
                 measures.changed();
@@ -264,19 +257,16 @@ final class DurableObject implements JournalOwner {
 
     @Override
     public void committedWithin(UndoLog log, int from, boolean settled) {
-        unsaved.calls().readInner(log, from);
-        logIfDoubted(log, settled);
+        if (calls instanceof CommandJournal commands) {
+            commands.innerCallEnded(log, from, settled);
+        } else {
+            changedSoFar(to -> log.changedSince(from, to)); // It threw, and skipOn keeps its changes.
+        }
     }
 
     @Override
     public void changedSoFar(Consumer<ChangedObjects> changes) {
         unsaved.calls().readSoFar(changes);
-    }
-
-    private void logIfDoubted(UndoLog log, boolean settled) {
-        if (unsaved.calls().doubts().take() && settled && replicas == null && state == State.READY) {
-            unsaved.logBehindCall(log);
-        }
     }
 
     @Override
@@ -303,7 +293,7 @@ final class DurableObject implements JournalOwner {
     /** Is the place of the primary of some replicas. Called before others know the object. */
     void lead(ReplicaSet all) {
         replicas = all;
-        redo = null;
+        calls = new CommandJournal(this);
     }
 
     /** Null if the object has none. */
@@ -332,6 +322,7 @@ final class DurableObject implements JournalOwner {
         object = replica;
         unsaved = itsState;
         itsState.passTo(this);
+        commands().replaced();
         ((Tracked) Objects.requireNonNull(replica.get())).reknit$lock(lock);
     }
 
@@ -369,32 +360,10 @@ final class DurableObject implements JournalOwner {
         pullTriggers(true);
     }
 
-    /** Whether the unit is kept that has changed it is known only in the next process. */
+    /** Closes the object and rejects all changes, since its state in memory may not be the saved one. */
     void doubt(String why) {
         fence(why);
         end(why);
-    }
-
-    /** Whether a unit has constructed it, and nothing of it is saved yet. */
-    boolean isNewInUnit() {
-        return constructedInUnit && isOnlyConstructed();
-    }
-
-    /** A new one is saved with the unit that has constructed it. If that fails, another attempt may construct it again. */
-    void constructedIn(UndoLog log, HeldLocks unit, Object self) {
-        if (isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
-            constructedInUnit = true;
-            atomic.lock(self, atomic.site());
-        }
-        ConstructedUndo.note(log, this);
-    }
-
-    /** That unit has failed. */
-    void constructedInVain() {
-        String why = this + " was constructed by an atomic method that failed; construct it again";
-        fence(why);
-        end(why);
-        store.claims().leave(this);
     }
 
     /** Something was written outside of calls. Called by any thread. */
@@ -441,7 +410,7 @@ final class DurableObject implements JournalOwner {
 
     @Override
     public void beforeCall(UndoLog log, int from) {
-        unsaved.beforeCall(log, from);
+        commands().beforeCall(log, from);
     }
 
     @Override
@@ -487,7 +456,7 @@ final class DurableObject implements JournalOwner {
 
     @Override
     public long numberOf(Object argument, UndoLog log) {
-        return unsaved.numberOf(argument, log);
+        return commands().numberOf(argument, log);
     }
 
     /** No thread may be there for the timer, nor memory; the call that has changed something has ended well. */
@@ -559,31 +528,6 @@ final class DurableObject implements JournalOwner {
     }
 
     /**
-     * Gives up its identity to an object of the class itself that was constructed after it. It does if a container made its class and it was not used
-     * since: then it most likely stands for the other, and in any case nothing is lost. It may be used by no thread right now; calls that would be
-     * written to the journal are refused from then on.
-     */
-    boolean givesWay(DurableObject to) {
-        if (!(made || madeForAnother)
-                || to.made
-                || !lock.tryLock()) { // Waiting could be for a thread that waits for the store.
-            return false;
-        }
-        try {
-            if (used || calls() > 0 || tookOver) {
-                return false;
-            }
-            to.referring.addAll(referring);
-            end((made ? "a container made its class" : "it was made for those that refer to it")
-                    + ", and another object that was constructed since is " + identity
-                    + " now. Make calls on that");
-            return true;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /**
      * Saves the object and gives up its identity. From then on its changes are taken back, and its journaled calls refused.
      *
      * @throws RuntimeException what keeps it from being saved; it is as it was then
@@ -636,19 +580,17 @@ final class DurableObject implements JournalOwner {
         }
     }
 
-    /** It was constructed because another object refers to it, and gives way to one that the program constructs. */
-    void madeForAnother() {
-        madeForAnother = true;
-    }
-
-    /** It was given what an earlier version has saved with another object. */
-    void tookOver() {
-        tookOver = true;
-        measures.changed();
-    }
-
     ReferredObjects referred() {
         return referred;
+    }
+
+    ObjectOrigin origin() {
+        return origin;
+    }
+
+    /** Returns whether a call has changed the object, or a journaled one has returned. */
+    boolean isUsed() {
+        return used || calls.count() > 0;
     }
 
     @Override
@@ -663,7 +605,7 @@ final class DurableObject implements JournalOwner {
 
     /** Whether its store may have nothing of it, though it is no stand-in for one that the program is still to construct. May be asked by any thread. */
     boolean isOnlyConstructed() {
-        return unsaved.isOnlyConstructed() && !made && !madeForAnother && saves();
+        return unsaved.baseline().isConstructed() && !origin.isProvisional() && saves();
     }
 
     /** Writes to the log what its constructor has made, unless that was done; false if a call on it goes on, or may be taken back. */
@@ -672,21 +614,10 @@ final class DurableObject implements JournalOwner {
                 || (!lock.isHeldByCurrentThread()
                         && betweenCalls(() -> {
                             if (isSettled() && isOnlyConstructed()) {
-                                unsaved.logConstructed(null);
+                                unsaved.logConstructed(calls::flush);
                             }
                             return isSettled();
                         }));
-    }
-
-    void referredToBy(DurableObject other) {
-        if (other != this) {
-            referring.add(other);
-        }
-    }
-
-    /** Has those that referred to the object that gave way to this one refer to this one. */
-    void takePlace() {
-        referring.forEach(References::renew);
     }
 
     @Override
@@ -705,13 +636,21 @@ final class DurableObject implements JournalOwner {
         journal.close("store " + store + " was closed");
     }
 
-    private void end(String why) {
+    /** Closes the object; {@code why} is a clause for messages. */
+    void end(String why) {
         ending = why;
-        state = State.CLOSED;
+        moveTo(State.CLOSED);
         triggers.stop();
         hold.end();
         unsaved.reflected().end();
         journal.close(why);
+    }
+
+    /** A store may be closed while the object is recovered, so a late transition is ignored. */
+    private synchronized void moveTo(State next) {
+        if (next.compareTo(state) > 0) {
+            state = next;
+        }
     }
 
     /** Whether its changes are saved: it has its state, and is no standby. */
@@ -749,14 +688,18 @@ final class DurableObject implements JournalOwner {
         return journal.log();
     }
 
-    /** Returns how many journaled calls have returned since the object was constructed. */
-    long calls() {
-        return redo == null ? journal.calls() : redo.calls();
+    CallJournal calls() {
+        return calls;
+    }
+
+    /** For the callbacks that only a call receives which is logged as a command. */
+    private CommandJournal commands() {
+        return (CommandJournal) calls;
     }
 
     @Override
     public @Nullable RedoJournal effects() {
-        return redo;
+        return calls instanceof RedoJournal redo ? redo : null;
     }
 
     InstanceLock lock() {

@@ -81,18 +81,18 @@ final class Durables {
         }
         DurableObject durable = DurableObject.of(self);
         if (durable != null) {
-            durable.takePlace();
+            durable.origin().takePlace();
             UndoLog log = UndoLog.current();
             HeldLocks unit = log == null ? null : log.unit();
             if (log != null && unit != null) {
-                durable.constructedIn(log, unit, self);
+                durable.origin().constructedIn(log, unit, self);
             }
         }
     }
 
     /**
      * The same for an object of a subclass that a container made, which may be the very thing or stand for another: it takes no place that is
-     * taken, and {@linkplain DurableObject#givesWay gives way} for as long as it was not used.
+     * taken, and {@linkplain ObjectOrigin#givesWay gives way} for as long as it was not used.
      */
     void constructedByContainer(Object self, DurableClass type) {
         Identity identity = type.identityIfAny(self);

@@ -34,10 +34,19 @@ final class LoggedCheckpointUndo extends Undo {
         long depth = log.takeNumber();
         Enclosed checkpoint = (Enclosed) Objects.requireNonNull(log.takeReference());
         if (log.depth() < depth) {
-            checkpoint.durable().unsaved().takenBack(checkpoint);
+            checkpoint.durable().unsaved().voided(checkpoint.position(), checkpoint.base(), checkpoint.parts());
+            appendMark(checkpoint);
             log.afterwards(() -> awaitMark(checkpoint.durable()));
         } else {
             log.logAgain(() -> note(log, checkpoint));
+        }
+    }
+
+    private static void appendMark(Enclosed checkpoint) {
+        try {
+            long unused = checkpoint.durable().log().abort(checkpoint.position());
+        } catch (StoreException failed) {
+            // The store has reported that, and rejects every call from now on.
         }
     }
 

@@ -74,7 +74,7 @@ final class Recovery implements ReplayListener {
             ReplayResult result = loadAndReplay();
             replayed = result.entries() > 0;
             if (!isFilled && result.entries() == 0) {
-                durable.unsaved().constructed();
+                durable.unsaved().baseline().constructed();
             }
             tell(loaded, result, environment.clock().nanoTime() - start);
         } catch (ReplayException | StateReadException e) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.EffectLogging;
 import dev.reknit.runtime.journal.JournaledMethod;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * record is ever voided, and a checkpoint file has the state as of one of them. So recovery can start at any retained
  * file, and reaches the same state.
  */
-final class RedoJournal implements EffectLogging {
+final class RedoJournal implements EffectLogging, CallJournal {
     private final DurableObject durable;
     private final Commit commit;
 
@@ -73,17 +74,39 @@ final class RedoJournal implements EffectLogging {
         }
     }
 
-    /** Returns whether the last journaled call has written a record. */
-    boolean lastCallChanged() {
-        return lastCallChanged;
+    @Override
+    public boolean callEnded(UndoLog log, int from, boolean settled) {
+        if (log.isCommitted()) {
+            return lastCallChanged;
+        }
+        boolean any = durable.unsaved().calls().readOutermost(log, from, false);
+        if (any) {
+            durable.unsaved().changedByCall(true);
+        }
+        return any;
     }
 
-    long calls() {
+    /** Commits the whole state after a replay, so that the commands never run again. */
+    void supersedeCommands() {
+        durable.unsaved().renewed();
+        try {
+            flush();
+            durable.store().store().awaitDurable(durable.log().last());
+        } catch (StateCaptureException unsaveable) {
+            durable.store()
+                    .failed(
+                            durable,
+                            unsaveable); // The commands stay in the log, and journaled calls fail with this reason.
+        }
+    }
+
+    @Override
+    public long count() {
         return calls;
     }
 
-    /** Commits the changes that were made outside of journaled calls. The caller saves the referred objects. */
-    void flush() {
+    @Override
+    public void flush() {
         boolean unused = write(0, Commit.NONE, Commit.NONE);
     }
 
@@ -97,7 +120,7 @@ final class RedoJournal implements EffectLogging {
     long flushForFile() {
         flush();
         StoredCheckpoint previous = durable.base();
-        long head = durable.unsaved().position();
+        long head = durable.unsaved().baseline().position();
         if (head != durable.log().last()
                 || (previous != null && previous.position() >= head)
                 || durable.store().store().isArchived()) {

@@ -40,7 +40,7 @@ final class References implements StateOwners {
             throw new StateReadException("The saved state refers to " + identity + ", and what the constructor of "
                     + type.getName() + " makes of its key is " + there);
         }
-        there.referredToBy(from);
+        there.origin().referredToBy(from);
         return object;
     }
 
@@ -57,7 +57,7 @@ final class References implements StateOwners {
                 || durable.store().hasAnythingOf(durable)) {
             return false;
         }
-        durable.tookOver();
+        durable.origin().tookOver();
         return true;
     }
 
@@ -75,7 +75,7 @@ final class References implements StateOwners {
                     : constructor.newInstance(value(constructor.getParameterTypes()[0], identity.key()));
             DurableObject durable = DurableObject.of(made);
             if (durable != null) {
-                durable.madeForAnother();
+                durable.origin().madeForAnother();
             }
             return made;
         } catch (InvocationTargetException thrown) {

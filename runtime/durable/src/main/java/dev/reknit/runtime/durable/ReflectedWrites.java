@@ -62,7 +62,7 @@ final class ReflectedWrites {
     /** One in the log is. A scope may be open of whose writes nobody knows yet, so what is found proves nothing. */
     void beforeLogged() {
         boolean isOnlyCall = state.durable().effects() != null && !state.isOnlyHere() && HeldLocks.current() == null;
-        if (isSuspect() || (calls != state.durable().calls() && !isOnlyCall)) {
+        if (isSuspect() || (calls != state.durable().calls().count() && !isOnlyCall)) {
             auditNowOrLater(isSuspect() ? ALL : TINY, state::found);
         }
     }
@@ -110,7 +110,7 @@ final class ReflectedWrites {
         Audit audit = new Audit(state.table(), self);
         boolean done = goOn(audit, ALL, most, found);
         work = done ? audit.work() : most + 1;
-        calls = done ? state.durable().calls() : calls;
+        calls = done ? state.durable().calls().count() : calls;
         return done;
     }
 

@@ -26,7 +26,7 @@ final class TakenBackParts {
         }
         try {
             boolean isLogged = durable.betweenCalls(() -> {
-                durable.unsaved().logChanges(null);
+                durable.calls().flush();
                 durable.referred().save(false);
                 due = false;
                 return true;

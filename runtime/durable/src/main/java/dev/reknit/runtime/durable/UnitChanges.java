@@ -100,7 +100,7 @@ final class UnitChanges implements ChangedObjects {
     private void addThoseThatAreNew() {
         boolean anyChanged = !changed.isEmpty();
         for (DurableObject each : locked) {
-            if ((anyChanged ? each.isOnlyConstructed() : each.isNewInUnit())
+            if ((anyChanged ? each.isOnlyConstructed() : each.origin().isNewInUnit())
                     && !each.store().isOfOneObject()) {
                 tell(each, any -> {});
             }

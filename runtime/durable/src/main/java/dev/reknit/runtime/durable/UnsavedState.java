@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.durable.LoggedCheckpointUndo.Enclosed;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.SecondLook;
@@ -9,7 +8,6 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
-import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,16 +16,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of one object's state no checkpoint has yet. Three know of changes: the {@linkplain CallChanges undo logs of calls}; the {@linkplain ObjectTable#keeper keeper} of the
- * objects, who is told of what is written outside of them; and for what bears no mark, a comparison.
+ * The changes of one durable object that its store does not have yet. They come from the
+ * {@linkplain CallChanges undo logs of calls}, from the {@linkplain ObjectTable#keeper keeper}, which sees writes outside
+ * of calls, and from comparisons of {@linkplain UnmarkedParts untracked parts}.
  *
- * <p>There are two kinds of checkpoints, and each has to have what was changed since the last of its kind or the other kind. One in a <i>file</i> builds on
- * files alone, since the log is cut off some day. One in the <i>log</i> is written before a journaled call if something was changed
- * outside of such calls, so that the call meets the same state when it is made again; it builds on whichever checkpoint was the last to become
- * safe. While a file is written, nobody knows whether it will be. So what was changed is in one of three heaps: in no checkpoint, in the log only, or only in the
- * file that is being written.
+ * <p>A changed part moves through these states:
  *
- * <p>For whoever has the object's lock, but for what says otherwise.
+ * <pre>
+ *             keep               take
+ *  changed ---------&gt; logged ----------&gt; in a file
+ *     |   take                 settle        ^
+ *     +-------------&gt; underWay --------------+
+ * </pre>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>{@code changed} and {@code underWay} have all known changes since the {@link Baseline}. A log record has both.
+ *   <li>{@code changed} and {@code logged} have all known changes since the last file was encoded. The next file has
+ *       both, since files build on files alone.
+ *   <li>{@code underWay} is empty unless a file has changes that the log lacks, and is not known to be durable.
+ *   <li>A part that the table does not count as saved is reachable only through a changed part.
+ *   <li>After a failed write, all parts that it had are {@code changed} or unsaved again.
+ *   <li>If changes are not known, a set stands for all parts, and the whole state is written.
+ * </ul>
+ *
+ * <p>Guarded by the object's lock, unless stated otherwise.
  */
 final class UnsavedState implements ObjectTable.Listener {
     /** While calls wait, so many bytes are compared at a time. */
@@ -36,12 +50,6 @@ final class UnsavedState implements ObjectTable.Listener {
     private static final int MOST_BEFORE_CALL = 1 << 16;
 
     private static final int MOST_LET = 1 << 12;
-
-    /** After so many calls on what a constructor has made, most of the state is new, and it is not worth their time to note which parts. */
-    private static final int MOST_FIRST_CALLS = 1 << 12;
-
-    /** In the place of a position. */
-    private static final long NONE = -1;
 
     private volatile DurableObject durable;
     private final ObjectTable table = new ObjectTable(this);
@@ -67,14 +75,7 @@ final class UnsavedState implements ObjectTable.Listener {
     private ChangedParts logged = ChangedParts.nothing();
     private ChangedParts underWay = ChangedParts.nothing();
 
-    /** From which position of the log on {@link #changed} and {@link #underWay} have all changes; none if nothing is saved. */
-    private long since = NONE;
-
-    /** The position of the file that was written last, if nobody has taken note of that yet. */
-    private volatile long safe = NONE;
-
-    /** Whether there is a checkpoint in the log that is newer than the file that is written or was written last. */
-    private boolean loggedSince;
+    private final Baseline baseline = new Baseline();
 
     /** Whether something was changed since the last entry of the log, and not by a journaled call. May be set by any thread. */
     private volatile boolean outside;
@@ -82,26 +83,14 @@ final class UnsavedState implements ObjectTable.Listener {
     /** Whether something of that kind is only in the file that is being written. */
     private volatile boolean outsideUnderWay;
 
-    /** Whether the call that goes on is not journaled, but one within it. */
-    private boolean mixed;
-
     /** Whether a rollback has left a hash table in an order that the log does not lead to. */
     private boolean reordered;
-
-    /** Whether the store has nothing of the object yet. The constructor of the next process may set something else, so calls alone would not tell the state. */
-    private volatile boolean onlyConstructed;
-
-    /** The position of the checkpoint in the log that has what the constructor has made; 0 if there is none. */
-    private long constructedAt;
 
     /** Whether anything was changed since the last checkpoint in a file was taken. Read by any thread. */
     private volatile boolean dirty;
 
     /** The last number that was given before a checkpoint was taken of which it is not known yet whether it is kept. */
     private long numberedBefore = Long.MAX_VALUE;
-
-    /** How many entries the journal had written when the last call ended: it tells whether the next one is journaled. */
-    private long entries;
 
     private final ReplicaDrift drift = new ReplicaDrift();
 
@@ -121,29 +110,28 @@ final class UnsavedState implements ObjectTable.Listener {
      * @param inLog whether it is in the log, so that the newest file has less
      */
     void begin(long position, boolean inLog) {
-        since = position;
+        baseline.moveTo(position);
         changed = ChangedParts.nothing();
         logged = inLog ? ChangedParts.everything() : logged;
         dirty |= inLog && durable.effects() != null;
     }
 
-    /** The state is what the constructor has made, unless it has {@linkplain #begin begun} with a checkpoint. */
-    void constructed() {
-        onlyConstructed = true;
+    Baseline baseline() {
+        return baseline;
     }
 
     /** The object has its state. What calls have made of it that were run again, or its constructor, is watched from now on. */
     void recovered(Object self) {
         outside = false; // The calls that were run again are in the log.
         long last = table.last();
-        GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, since == NONE);
+        GraphEncoding encoding = new GraphEncoding(table, (type, bytes, length) -> {}, !hasCheckpoint());
         try {
             long unused = encoding.root(self);
             changed.writeTo(encoding, true);
         } catch (StateCaptureException refused) {
             // The first checkpoint says so. What was not reached is not watched.
         }
-        if (since == NONE) {
+        if (!hasCheckpoint()) {
             table.beginAnew();
             encoding.written().forEach(table::expect);
         } else {
@@ -213,11 +201,6 @@ final class UnsavedState implements ObjectTable.Listener {
         return volume;
     }
 
-    /** Returns the position of the state that the next commit builds on; negative if there is none. */
-    long position() {
-        return since;
-    }
-
     /** What is in no checkpoint. */
     ChangedParts changed() {
         return changed;
@@ -226,6 +209,11 @@ final class UnsavedState implements ObjectTable.Listener {
     /** What is in the log only. */
     ChangedParts logged() {
         return logged;
+    }
+
+    /** Returns the changes that only the file has which is being written. */
+    ChangedParts underWay() {
+        return underWay;
     }
 
     /** A part that has moved to another object is no concern of one that has ended. */
@@ -247,47 +235,28 @@ final class UnsavedState implements ObjectTable.Listener {
         durable.takenBackParts().save();
     }
 
-    /** Something was taken back that a checkpoint in the log has, which is no good any more. While nothing builds on it, the next one can take its place. */
-    void takenBack(Enclosed checkpoint) {
+    /**
+     * Notes that a logged checkpoint is void. While nothing builds on it, the next one can take its place.
+     *
+     * @param base the position that it builds on
+     * @param parts its contents
+     */
+    void voided(long position, long base, ChangedParts parts) {
         outside = true;
-        if (durable.lock().isHeldByCurrentThread() && durable.replicas() == null && since == checkpoint.position()) {
-            since = checkpoint.base();
+        if (durable.lock().isHeldByCurrentThread() && durable.replicas() == null && baseline.position() == position) {
+            baseline.moveTo(base);
             table.forgetEdits();
-            changed.add(checkpoint.parts());
+            changed.add(parts);
             dirty = true;
         } else {
             unknown = true;
         }
-        try {
-            long unused = durable.journal().abort(checkpoint.position());
-        } catch (StoreException ended) {
-            // It tells so itself, and refuses every call from now on.
-        }
-    }
-
-    /**
-     * A call has come to its end.
-     *
-     * @return whether it has changed anything, or was journaled
-     */
-    boolean committed(UndoLog log, int from) {
-        boolean journaled = entries != durable.journal().calls();
-        entries = durable.journal().calls();
-        if (entries == MOST_FIRST_CALLS && since == constructedAt && durable.base() == null) {
-            changedAnything();
-        }
-        boolean any = calls.readOutermost(log, from, journaled);
-        if (any) {
-            changedByCall(mixed || !journaled || calls.doubts().isUnrepeatable());
-        }
-        drift.committed(any);
-        mixed = false;
-        return any || journaled;
     }
 
     /** Collects the changes for the commit of a journaled call, whose entries begin at {@code from}. */
     void collect(UndoLog log, int from) {
         calls.readForCommit(log, from);
+        looks.lookAtLog(found); // First, since it records the contents that comparisons start from.
         boolean unused = unmarked.compareBehindUnit(found);
     }
 
@@ -337,7 +306,7 @@ final class UnsavedState implements ObjectTable.Listener {
 
     /** Whether there is one that the next can build on. */
     boolean hasCheckpoint() {
-        return since != NONE;
+        return baseline.isSaved();
     }
 
     /** Whether the next checkpoint has everything, and is known to be needed. */
@@ -372,72 +341,38 @@ final class UnsavedState implements ObjectTable.Listener {
         looks.lookAtLog(found);
     }
 
-    /** Takes note that a file was written. */
-    private void settle() {
-        long position = safe;
-        if (position != NONE) {
-            safe = NONE;
+    /** Takes note of a file that was written. */
+    void settle() {
+        if (baseline.hasWrittenFile()) {
             underWay = ChangedParts.nothing();
             outsideUnderWay = false;
-            // If the file is lost, a reader takes an earlier checkpoint of the same position for it.
-            table.fileWritten(position > since);
-            since = loggedSince ? since : position;
+            table.fileWritten(baseline.adoptFile());
         }
     }
 
     // ---- checkpoints in the log
 
-    /** As {@link dev.reknit.runtime.journal.JournalOwner#beforeCall}. */
-    void beforeCall(UndoLog log, int from) {
-        mixed |= durable.lock().getHoldCount() > 1;
-        if (table.comparesLittle()) {
-            if (table.compares()) {
-                table.compareBeforeCall(this::foundOutside);
-            }
-        } else if (log.mark() != from) {
-            outside |= calls.readOpening(log, from);
-        }
-        lookBeforeCall();
-        if (unmarked.isAnyGiven()) {
-            unmarked.compareGiven(true, this::foundOutside);
-        }
-        boolean anyNew = lookAtHandedOut();
-        if (reordered || isOnlyHere()) {
-            settle();
-            if (reordered || isOnlyHere()) {
-                log(log);
-            }
-        }
-        if (onlyConstructed) {
-            logConstructed(log);
-        }
-        if (anyNew) {
-            unmarked.forgetUnknown();
-        }
-    }
-
-    /** Whether the store may have nothing of the object. */
-    boolean isOnlyConstructed() {
-        return onlyConstructed;
-    }
-
-    /** An object that cannot be saved is told of, and lives by its journal. Without a log, it is for {@link ReferredObjects}, who go on with those of this one. */
-    void logConstructed(@Nullable UndoLog log) {
+    /** Saves the state that the constructor has made by the given action. If it cannot be saved, that is reported. */
+    void logConstructed(Runnable flush) {
         settle();
-        if (since == NONE) {
+        if (!hasCheckpoint()) {
             try {
-                log(log);
-                constructedAt = since;
+                flush.run();
             } catch (StateCaptureException refused) {
                 table.beginAnew();
+                baseline.moveTo(Baseline.NONE);
                 durable.store().failed(durable, refused);
             }
         }
-        onlyConstructed = false;
+    }
+
+    /** Returns whether a replayed command would meet another state than the one in memory. */
+    boolean differsFromLog() {
+        return reordered || isOnlyHere();
     }
 
     /** As a call looks at what was handed out; whether there is something among it that no checkpoint knows. */
-    private boolean lookAtHandedOut() {
+    boolean lookAtHandedOut() {
         boolean anyNew = unmarked.isAnyHandedOut() && compareHandedOut(true, this::foundOutside);
         if (anyNew) {
             outside = true;
@@ -448,6 +383,9 @@ final class UnsavedState implements ObjectTable.Listener {
     /** The same where no call has come. What is new may be a part of the state only if calls have changed that. */
     void lookAtHandedOutLater() {
         List<Object> differing = new ArrayList<>();
+        if (durable.effects() != null) {
+            looks.lookAtLog(differing::add);
+        }
         unmarked.compareGiven(false, differing::add);
         boolean anyNew = compareHandedOut(false, differing::add);
         differing.forEach(found);
@@ -469,68 +407,10 @@ final class UnsavedState implements ObjectTable.Listener {
     }
 
     /** What was written while a checkpoint was taken has to be in the log before the next call. Of a large checkpoint, each call looks at a part. */
-    private void lookBeforeCall() {
+    void lookBeforeCall() {
         if (looks.isAny()) {
             boolean unused = looks.goOn(MOST_BEFORE_CALL);
         }
-    }
-
-    /** As {@link dev.reknit.runtime.journal.JournalOwner#numberOf}. */
-    long numberOf(Object argument, UndoLog log) {
-        if (!unmarked.mayBePart(argument)) {
-            return 0;
-        }
-        settle();
-        if ((!table.isSaved(argument) || underWay.has(argument))
-                && (since == NONE || !changed.isEmpty() || !underWay.isEmpty())) {
-            log(log);
-        }
-        return table.refer(argument);
-    }
-
-    /** Writes all changes to the log: behind a call that has ended, or with null outside of calls. */
-    void logChanges(@Nullable UndoLog log) {
-        settle();
-        log(log);
-    }
-
-    /** What a journaled call has left is safe with the call, as values. If that fails, the next checkpoint tells why. */
-    void logBehindCall(UndoLog log) {
-        try {
-            logChanges(log);
-            durable.journal().belongsToCall();
-        } catch (RuntimeException | VirtualMachineError unlogged) {
-            // The entry of the call is in the log.
-        }
-    }
-
-    private void log(@Nullable UndoLog log) {
-        RedoJournal effects = durable.effects();
-        if (effects != null) {
-            effects.flush();
-            return;
-        }
-        EncodedCheckpoint taken = takeForLog();
-        long position;
-        try {
-            if (log != null) {
-                durable.saveReferred();
-            }
-            position = LoggedCheckpoints.append(durable, taken, false);
-        } catch (Throwable failure) {
-            putBack(taken);
-            throw failure;
-        }
-        ChangedParts had = changed;
-        ChangedParts hadOfFile = underWay;
-        keep(taken, position);
-        if (log != null && log.depth() > 1) {
-            had.add(hadOfFile);
-            had.add(taken.encoding().written());
-            LoggedCheckpointUndo.note(
-                    log, new Enclosed(durable, position, taken.base() == 0 ? NONE : taken.base(), had));
-        }
-        SharedParts.tell(durable);
     }
 
     /**
@@ -540,7 +420,7 @@ final class UnsavedState implements ObjectTable.Listener {
      */
     EncodedCheckpoint takeForLog() {
         RedoJournal effects = durable.effects();
-        if (effects != null && safe != NONE && effects.backsFiles()) {
+        if (effects != null && baseline.hasWrittenFile() && effects.backsFiles()) {
             settle();
         }
         gather();
@@ -550,7 +430,7 @@ final class UnsavedState implements ObjectTable.Listener {
         durable.takenBackParts().checkpointTaken();
         numberedBefore = table.last();
         Object self = Objects.requireNonNull(durable.object());
-        boolean whole = since == NONE || !changed.isKnown() || !underWay.isKnown();
+        boolean whole = !hasCheckpoint() || !changed.isKnown() || !underWay.isKnown();
         EncodedRecords records = new EncodedRecords();
         table.gatherReferred(true);
         GraphEncoding encoding = GraphEncoding.forLog(table, records, whole, durable.lock());
@@ -562,7 +442,7 @@ final class UnsavedState implements ObjectTable.Listener {
                 changed.writeTo(encoding, effects == null);
             }
             encoding.finish();
-            return new EncodedCheckpoint(records, encoding, root, whole ? 0 : since);
+            return new EncodedCheckpoint(records, encoding, root, whole ? 0 : baseline.position());
         } catch (Throwable failure) {
             putBack(whole, encoding);
             throw failure;
@@ -579,23 +459,21 @@ final class UnsavedState implements ObjectTable.Listener {
 
     private void putBack(boolean whole, GraphEncoding encoding) {
         numberedBefore = Long.MAX_VALUE;
-        since = whole ? NONE : since;
+        if (whole) {
+            baseline.detach();
+        }
         encoding.discard();
     }
 
     /** A checkpoint that was taken is in the log, and ends at a position. */
     void keep(EncodedCheckpoint taken, long position) {
         numberedBefore = Long.MAX_VALUE;
-        if (position != since) {
+        if (position != baseline.position()) {
             volume.add(1, taken.records().chunkBytes());
-            loggedSince = true;
-            if (!onlyConstructed) {
+            if (!baseline.isConstructed()) {
                 changedByCall(false);
             }
-        }
-        since = position;
-        if (onlyConstructed) {
-            onlyConstructed = false;
+            baseline.logged(position);
         }
         unmarked.forgetMet();
         if (volume.exceedsState() && logged.isKnown()) {
@@ -621,17 +499,17 @@ final class UnsavedState implements ObjectTable.Listener {
     /** Its object has changed places with another replica. */
     void passTo(DurableObject other) {
         durable = other;
-        entries = other.journal().calls();
     }
 
     /** Its object has the state of the primary, and takes its place. Their parts have other numbers, so the next checkpoint has everything. */
     void succeed(UnsavedState primary) {
         table.beginAnew();
-        since = NONE;
+        baseline.moveTo(Baseline.NONE);
         changed = ChangedParts.everything();
         outside = primary.isOnlyHere();
-        mixed = primary.mixed;
-        onlyConstructed = primary.onlyConstructed;
+        if (primary.baseline.isConstructed()) {
+            baseline.constructed();
+        }
         dirty = true;
     }
 
@@ -681,7 +559,7 @@ final class UnsavedState implements ObjectTable.Listener {
 
     /** Whether anything that was changed may be a part of the state, since that was never saved, or has an object that bears no mark. */
     boolean mayHave(Object object) {
-        return since == NONE || table.isKnown(object);
+        return !hasCheckpoint() || table.isKnown(object);
     }
 
     /** Whether calls may have put something into the state that no checkpoint has. */
@@ -691,7 +569,7 @@ final class UnsavedState implements ObjectTable.Listener {
 
     /** An atomic unit has copied an object, to be compared with what it holds now. */
     boolean isChangedInUnit(Object object) {
-        return since == NONE || (table.isKnown(object) && table.isChanged(object, true));
+        return !hasCheckpoint() || (table.isKnown(object) && table.isChanged(object, true));
     }
 
     /** A unit has changed something, which the next checkpoint in a file has to have, too. */
@@ -749,7 +627,7 @@ final class UnsavedState implements ObjectTable.Listener {
         changed = ChangedParts.nothing();
         outsideUnderWay = outside;
         outside = false;
-        loggedSince = false;
+        baseline.fileEncoded();
         dirty = false;
         unsettled = durable.hasUncompensatedChanges();
         table.forgetReferred();
@@ -786,7 +664,7 @@ final class UnsavedState implements ObjectTable.Listener {
 
     /** It was written. Called by the thread that writes checkpoints, without the lock. */
     void written(long position) {
-        safe = position;
+        baseline.fileWritten(position);
     }
 
     /** It could not be taken or written. */
