@@ -78,6 +78,7 @@
                         <include>dev.reknit.runtime.config.DefaultsTest</include>
                         <include>dev.reknit.runtime.durable</include>
                         <include>dev.reknit.runtime.jmx.Copied</include>
+                        <include>dev.reknit.runtime.scope</include>
                     </includes>
                     <excludes>
                         <exclude>dev.reknit.runtime.durable.UnwovenShelf</exclude>

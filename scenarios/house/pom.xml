@@ -29,6 +29,11 @@
             <artifactId>reknit-weaver</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-bucket4j</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Reads the list of supported types. It is built after all extensions. -->
         <dependency>
             <groupId>dev.reknit</groupId>

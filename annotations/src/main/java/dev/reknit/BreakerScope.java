@@ -1,21 +1,24 @@
 package dev.reknit;
 
-/** Which calls of a {@link CircuitBreaker} stand and fall together. */
+/**
+ * Selects the calls that share one {@link CircuitBreaker}, {@link RateLimit}, {@link Bulkhead} or {@linkplain Locked
+ * lock}. With a name, all methods of that name take the place of "the method" below.
+ */
 public enum BreakerScope {
-    /** All calls of the method on objects of one class: a subclass has a breaker of its own. */
+    /** All calls of the method on objects of one class. A subclass has its own state. */
     METHOD,
 
-    /** All calls of the methods of one class that say so. */
+    /** All calls of the methods of one class that have this scope. */
     CLASS,
 
-    /** The calls of the method on one object; the breaker goes when the object does. Not for static methods. */
+    /** The calls of the method on one object. The state does not keep the object alive. Not for static methods. */
     INSTANCE,
 
     /**
-     * The calls of the method that have an equal argument for the parameter marked as {@link Key}; {@code null} is a
-     * key like others. At most 10,000 keys are kept, those called often and lately first; a key that is forgotten
-     * begins anew, closed. The key of an open breaker is kept beyond that number until its {@link
-     * CircuitBreaker#delay()} is over.
+     * The calls of the method with equal arguments for the {@link Key} parameter; {@code null} is a key like any other.
+     *
+     * <p>Limits and locks drop only idle keys. A breaker keeps the 10,000 keys that are used most, and beyond those the
+     * keys of open breakers until their {@link CircuitBreaker#delay()} is over. An evicted breaker starts again closed.
      */
     KEY
 }

@@ -18,7 +18,7 @@ import java.time.temporal.ChronoUnit;
  *
  * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #maxWait()} and {@link #adaptive()}
  * are additions. Each attempt of a {@link Retry} takes a permit of its own, and gives it back before the wait for the next. All
- * objects of a class share the permits of a method.
+ * objects of a class share the permits of a method, unless {@link #scope()} or {@link #name()} says otherwise.
  *
  * <p>An attempt of a method that returns {@link java.util.concurrent.CompletionStage} or {@link
  * java.util.concurrent.CompletableFuture} holds its permit until the stage completes. While there is none, it waits in the
@@ -63,4 +63,14 @@ public @interface Bulkhead {
      * half minute a short while with few permits, in which the duration without load is measured anew.
      */
     boolean adaptive() default false;
+
+    /**
+     * Shares the limit among all methods with this name, in any class; empty for none. Give them the same size and
+     * scope, for example by a {@linkplain Configured named configuration}. Otherwise the settings that took effect last
+     * apply, and a warning is logged.
+     */
+    String name() default "";
+
+    /** Selects the calls that share one limit. Example: {@code KEY} for a limit per tenant. */
+    BreakerScope scope() default BreakerScope.METHOD;
 }

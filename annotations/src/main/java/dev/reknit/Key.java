@@ -7,8 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Tells one of many apart. On a parameter, it marks the one that tells one target of a method from another, such as the tenant or the host: a policy that is
- * kept for each key has state of its own for each value, told apart by {@code equals}. A method has at most one.
+ * Marks the parameter that identifies the tenant, user or host of a call. A policy with {@code scope = KEY} keeps
+ * separate state for each value, compared by {@code equals}. A method has at most one, and a key that no policy uses is
+ * reported.
  *
  * <pre>{@code
  * @CircuitBreaker(scope = BreakerScope.KEY)

@@ -31,6 +31,16 @@ public @interface Locked {
     String value();
 
     /**
+     * Divides the name into independent locks. {@code METHOD} is one lock for all methods with the name, {@code CLASS}
+     * one for each class, {@code INSTANCE} one for each object, and {@code KEY} one for each value of the {@link Key}
+     * parameter. Locks of different scopes do not exclude each other.
+     *
+     * <p>A key is a string, number, boolean, enum, UUID, URI, path or date of {@code java.time}, or a record or list of
+     * these. It becomes part of the lock's name, which appears in logs and in the lock store.
+     */
+    BreakerScope scope() default BreakerScope.METHOD;
+
+    /**
      * How long an attempt may wait for the lock before it is rejected with {@link LockedException}, in {@link #maxWaitUnit()}; 0 or more. With 0 it
      * does not wait.
      */

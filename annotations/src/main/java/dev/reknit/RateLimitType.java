@@ -18,7 +18,8 @@ public enum RateLimitType {
 
     /**
      * Permits come one by one, {@link RateLimit#value()} per {@link RateLimit#window()}, and are kept while nobody needs
-     * them, at most {@code value} (a token bucket). There is one to begin with. The time from one to the next is rounded up
+     * them, at most {@code value} (a token bucket). It starts with one permit, or full if it is keyed or shared.
+     * The time from one to the next is rounded up
      * to whole nanoseconds. Reads the clock in every call.
      */
     SMOOTH

@@ -1,7 +1,11 @@
 package dev.reknit.runtime;
 
+import dev.reknit.BreakerScope;
+import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.Locked;
+import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.TimeoutException;
@@ -26,6 +30,17 @@ final class IdlePolicies {
      */
     static void tell(Guarded method, List<Annotation> inForce, Environment environment, Overrides configured) {
         boolean built = method instanceof GuardedMethod;
+        if (built && method.keyParameter() >= 0 && ignoresKey(inForce)) {
+            environment
+                    .configuration()
+                    .withoutEffect(
+                            method.site(),
+                            configured,
+                            new Found(
+                                    "Key",
+                                    "parameter",
+                                    "is used by no policy, so calls with different keys share their limits and locks; set scope = KEY, or remove @Key"));
+        }
         if (built && !configured.isUsed()) {
             return;
         }
@@ -36,6 +51,18 @@ final class IdlePolicies {
         for (Found each : found) {
             environment.configuration().withoutEffect(method.site(), configured, each);
         }
+    }
+
+    /** Returns whether some policies could use a key, and none does. */
+    private static boolean ignoresKey(List<Annotation> inForce) {
+        List<Object> scopes = inForce.stream()
+                .filter(each -> each instanceof CircuitBreaker
+                        || each instanceof RateLimit
+                        || each instanceof Bulkhead
+                        || each instanceof Locked)
+                .map(each -> new Values(each).value("scope"))
+                .toList();
+        return !scopes.isEmpty() && !scopes.contains(BreakerScope.KEY);
     }
 
     private static List<Annotation> written(Guarded method, List<Annotation> inForce) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.internal.CarriedAttributes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -112,6 +113,9 @@ final class MetaAnnotations {
             if (has(each.annotationType(), name, attribute.getReturnType())) {
                 having.add(each.annotationType());
             }
+        }
+        if (having.size() > 1) {
+            having.removeIf(each -> CarriedAttributes.yields(each.getName(), name));
         }
         return having.equals(List.of(carried)) ? name : null;
     }

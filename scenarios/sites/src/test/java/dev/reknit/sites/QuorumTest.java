@@ -63,6 +63,25 @@ class QuorumTest {
     }
 
     @Test
+    void keyedLocksInOneRegister_areIndependent_andExpire() throws Exception {
+        String one = "lock a[key=Aa]";
+        String sameHash = "lock a[key=BB]";
+        try (Quorum quorum = Quorum.create(members())) {
+            LeaseStore leases = quorum.leases(Duration.ofMinutes(1));
+            long token = leases.take(one).token();
+            long crashed = quorum.leases(Duration.ofSeconds(1)).take(sameHash).token();
+            assertThat(crashed).isGreaterThan(token);
+            Program.await(
+                    () -> leases.renew(one, token) && leases.take(sameHash).token() > crashed);
+            assertThat(leases.renew(sameHash, crashed)).isFalse();
+            assertThat(leases.take(one).token()).isZero();
+            leases.release(one, token);
+            assertThat(quorum.holders()).singleElement().asString().contains(sameHash);
+            assertThat(leases.take(one).token()).isGreaterThan(crashed);
+        }
+    }
+
+    @Test
     void emptiedMember_countsOnlyOnceItIsAdmitted() throws IOException {
         String all = String.join(",", members());
         try (Quorum quorum = Quorum.create(members())) {

@@ -17,6 +17,8 @@ final class BulkheadCheck implements Check {
         for (Violation each : violations) {
             problems.error(subject.declaration(), each);
         }
+        Scopes.checkNamed(subject, problems);
+        Scopes.checkKeyType(subject, false, problems);
         if (violations.isEmpty()) {
             warnOfNoEffect(subject, numbers, problems);
         }
@@ -35,7 +37,8 @@ final class BulkheadCheck implements Check {
                 && bulkhead.isWritten("waitingTaskQueue")
                 && numbers.waitingTaskQueue() > 0
                 && numbers.maxWait() == 0
-                && !subject.guarded().isAsynchronous()) {
+                && !subject.guarded().isAsynchronous()
+                && !DeferredWork.isGuarded(subject.guarded(), subject.index())) {
             problems.warning(
                     subject,
                     "waitingTaskQueue",

@@ -13,6 +13,8 @@ final class LockedCheck implements Check {
         for (Violation each : new LockNumbers(locked.text("value"), locked.number("maxWait")).violations()) {
             problems.error(subject.declaration(), each);
         }
+        Scopes.checkScope(subject, problems);
+        Scopes.checkKeyType(subject, true, problems);
         Units.warn(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
     }
 }

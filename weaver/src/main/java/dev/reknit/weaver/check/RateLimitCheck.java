@@ -6,6 +6,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.ratelimit.RateLimitNumbers;
 import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The rules of {@link RateLimit}. */
@@ -21,7 +22,11 @@ final class RateLimitCheck implements Check {
                 limit.number("minSpacing"),
                 ChronoUnit.valueOf(limit.constant("minSpacingUnit")),
                 RateLimitType.valueOf(limit.constant("type")));
-        List<Violation> violations = numbers.violations();
+        List<Violation> violations = new ArrayList<>(numbers.violations());
+        violations.addAll(numbers.violations(
+                limit.number("maxWait"), limit.number("maxKeys"), limit.flag("shared"), limit.text("name")));
+        Scopes.checkNamed(subject, problems);
+        Scopes.checkKeyType(subject, limit.flag("shared"), problems);
         for (Violation each : violations) {
             problems.error(declaration, each);
         }
@@ -31,7 +36,9 @@ final class RateLimitCheck implements Check {
     }
 
     private static void warnOfNoEffect(Subject declaration, RateLimitNumbers numbers, Problems problems) {
-        if (numbers.type() != RateLimitType.FIXED && numbers.value() == 1) {
+        if (numbers.type() != RateLimitType.FIXED
+                && numbers.value() == 1
+                && !declaration.annotation().flag("shared")) {
             problems.warning(
                     declaration,
                     "type",
@@ -48,5 +55,6 @@ final class RateLimitCheck implements Check {
         }
         Units.warn(declaration, problems, "windowUnit", List.of("window"));
         Units.warn(declaration, problems, "minSpacingUnit", List.of("minSpacing"));
+        Units.warn(declaration, problems, "maxWaitUnit", List.of("maxWait"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.model;
 
+import dev.reknit.runtime.internal.CarriedAttributes;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,6 +133,9 @@ final class Carriers {
             if (carrier(each.descriptor()).has(attribute.name, attribute.descriptor)) {
                 having.add(each.descriptor());
             }
+        }
+        if (having.size() > 1) {
+            having.removeIf(each -> CarriedAttributes.yields(nameOf(each), attribute.name));
         }
         return having.equals(List.of(carried)) ? attribute.name : null;
     }

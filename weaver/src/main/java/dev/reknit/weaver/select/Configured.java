@@ -97,12 +97,12 @@ public final class Configured {
         return "";
     }
 
-    /** What is wrong with it for a class. */
+    /** Returns the problems of a class that depend on the configuration. */
     List<Problem> check(ClassPlan plan, ClassIndex index) {
+        List<Problem> found = new ArrayList<>(UnusedKeys.warnings(plan, this, index));
         if (settings.isEmpty()) {
-            return List.of();
+            return found;
         }
-        List<Problem> found = new ArrayList<>();
         for (ConfiguredKey each : keys) {
             if (each.key().type().equals(plan.type().binaryName())) {
                 each.check(plan, found);

@@ -47,6 +47,7 @@ class CasesTest {
             "BulkheadCases",
             "RateLimitCases",
             "LockedCases",
+            "ScopeCases",
             "BackedUpCases",
             "ReplicatedCases");
 
@@ -59,6 +60,8 @@ class CasesTest {
             "Hedge.budget",
             "Journaled.arguments",
             "Journaled.durability",
+            "RateLimit.onOutage",
+            "RateLimit.shared",
             "Retry.budget"); // any value will do
 
     /** Annotations that are checked as those of a class. */
@@ -133,7 +136,7 @@ class CasesTest {
 
     /** Annotations that mean something only to others, which hold them to their rules. */
     private static final Set<String> MARKS =
-            Set.of("dev.reknit.AfterRecovery", "dev.reknit.InUnit", "dev.reknit.Probe");
+            Set.of("dev.reknit.AfterRecovery", "dev.reknit.Configured", "dev.reknit.InUnit", "dev.reknit.Probe");
 
     @Test
     void every_annotation_has_rules() throws Exception {

@@ -2,7 +2,13 @@ package dev.reknit.weaver.select;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.BreakerScope;
+import dev.reknit.Bulkhead;
+import dev.reknit.CircuitBreaker;
 import dev.reknit.Fallback;
+import dev.reknit.Key;
+import dev.reknit.Locked;
+import dev.reknit.RateLimit;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.config.Setting;
@@ -43,6 +49,33 @@ class ConfiguredTest {
     @Retry
     static class Whole {
         void any() {}
+    }
+
+    static class Keyed {
+        @RateLimit(1)
+        void limited(@Key String user) {}
+
+        @Locked("a")
+        void locked(@Key String user) {}
+
+        void bare(@Key String user) {}
+
+        @CircuitBreaker
+        @Bulkhead(scope = BreakerScope.KEY)
+        void used(@Key String user) {}
+    }
+
+    @Test
+    void unusedKey_isReportedUnlessTheConfigurationUsesIt() throws IOException {
+        assertThat(weave(Keyed.class).report().problems())
+                .allMatch(each -> each.line().contains("@Key"))
+                .map(Problem::member)
+                .containsExactly("limited(String)", "locked(String)", "bare(String)");
+        assertThat(weave(Keyed.class, "reknit/defaults/RateLimit/scope=KEY")
+                        .report()
+                        .problems())
+                .map(Problem::member)
+                .containsExactly("locked(String)", "bare(String)");
     }
 
     @Test

@@ -3,7 +3,18 @@ package dev.reknit.runtime.bulkhead;
 import dev.reknit.runtime.Managed;
 
 /** A bulkhead as JMX sees it. */
-record BulkheadBean(Permits permits) implements Managed, BulkheadMXBean {
+final class BulkheadBean implements Managed, BulkheadMXBean {
+    private volatile BulkheadState permits;
+
+    BulkheadBean(BulkheadState permits) {
+        this.permits = permits;
+    }
+
+    /** Follows a change of scope. */
+    void show(BulkheadState current) {
+        permits = current;
+    }
+
     @Override
     public String beanType() {
         return "Bulkhead";

@@ -11,6 +11,7 @@ final class BulkheadLayer implements Layer {
     private static final long NOTHING = Admission.QUIET;
 
     private final BulkheadPolicy policy;
+    private final Permits permits;
     private final Run run;
 
     /** For the permit that the attempt holds; {@link #NOTHING} if it holds none. */
@@ -25,7 +26,8 @@ final class BulkheadLayer implements Layer {
     /** When it began to wait for one. */
     private long waitsSinceNanos;
 
-    BulkheadLayer(BulkheadPolicy policy, Run run, long ticket) {
+    BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long ticket) {
+        this.permits = permits;
         this.policy = policy;
         this.run = run;
         this.ticket = ticket == Admission.NOT_ENTERED || ticket == Admission.LEFT ? NOTHING : ticket;
@@ -36,14 +38,13 @@ final class BulkheadLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() {
-        Permits permits = policy.permits();
         waitsSinceNanos = now();
         int cell = permits.take();
         if (cell == StripedPermits.NONE && run.method().asynchronous()) {
-            queued = policy.queue();
+            queued = policy.queue(permits);
             return queued;
         }
-        ticket = permits.ticket(cell == StripedPermits.NONE ? policy.park() : cell);
+        ticket = permits.ticket(cell == StripedPermits.NONE ? policy.park(permits) : cell);
         accepted(now() - waitsSinceNanos);
         return null;
     }
@@ -74,7 +75,7 @@ final class BulkheadLayer implements Layer {
     }
 
     private void release(long held, boolean failed) {
-        policy.permits().release(held, failed);
+        permits.release(held, failed);
         policy.meters().ended(now() - sinceNanos, run.timedFor());
     }
 

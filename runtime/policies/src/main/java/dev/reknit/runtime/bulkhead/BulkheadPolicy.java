@@ -14,17 +14,21 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.CallRejected;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.metrics.Counter;
+import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.time.Nanos;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Limits how many attempts run at a time. {@link Permits} are what is kept when the plan changes. */
-final class BulkheadPolicy implements Policy, Admission {
+final class BulkheadPolicy implements Policy {
     private final Bulkhead bulkhead;
     private final Guarded method;
     private final Environment environment;
     private final long maxWaitNanos;
-    private final Permits permits;
+    private final CallScope scope;
+    private final BulkheadState state;
+    private final Admission admission;
+    private final BulkheadBean bean;
     private final BulkheadMeters meters;
 
     BulkheadPolicy(Bulkhead bulkhead, PlanContext context) {
@@ -33,9 +37,19 @@ final class BulkheadPolicy implements Policy, Admission {
         method = context.method();
         environment = context.environment();
         maxWaitNanos = Nanos.of(bulkhead.maxWait(), bulkhead.maxWaitUnit());
-        permits = context.state(Permits.class, () -> new Permits(bulkhead.value(), bulkhead.value()));
-        var bean = context.state(BulkheadBean.class, () -> new BulkheadBean(permits));
-        meters = new BulkheadMeters(context.meters(), permits::running, permits::waiting);
+        scope = new CallScope(name(), bulkhead.scope(), bulkhead.name(), context);
+        if (scope.isKeyed()) {
+            KeyedPermits keys =
+                    scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead.value(), environment.clock()));
+            state = keys;
+            admission = new KeyedBulkhead(this, scope, keys);
+        } else {
+            Permits permits = scope.state(Permits.class, () -> new Permits(bulkhead.value(), bulkhead.value()));
+            state = permits;
+            admission = new Unkeyed(this, permits);
+        }
+        bean = scope.state(BulkheadBean.class, () -> new BulkheadBean(state));
+        meters = new BulkheadMeters(context.meters(), bean::getRunning, bean::getWaiting);
     }
 
     @Override
@@ -45,31 +59,32 @@ final class BulkheadPolicy implements Policy, Admission {
 
     @Override
     public void activate() {
-        if (bulkhead.adaptive()) {
-            permits.measure(bulkhead.value(), environment.clock());
-        } else {
-            permits.fix(bulkhead.value());
-        }
+        scope.announce(List.of(bulkhead.value(), bulkhead.adaptive()));
+        state.adopt(bulkhead.value(), bulkhead.adaptive(), environment.clock());
+        bean.show(state);
     }
 
     @Override
     public Admission admission() {
-        return this;
+        return admission;
     }
 
-    @Override
-    public long enter(@Nullable Object self, @Nullable Object key) {
-        int cell = permits.takeQuickly();
-        return cell == StripedPermits.NONE ? enterSlowly() : permits.ticket(cell);
+    private record Unkeyed(BulkheadPolicy policy, Permits permits) implements Admission {
+
+        @Override
+        public long enter(@Nullable Object self, @Nullable Object key) {
+            int cell = permits.takeQuickly();
+            return cell == StripedPermits.NONE ? policy.enterSlowly(permits) : permits.ticket(cell);
+        }
+
+        @Override
+        public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
+            permits.release(ticket, false);
+            return true;
+        }
     }
 
-    @Override
-    public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
-        permits.release(ticket, false);
-        return true;
-    }
-
-    private long enterSlowly() {
+    private long enterSlowly(Permits permits) {
         int cell = permits.take();
         if (cell != StripedPermits.NONE) {
             return permits.ticket(cell);
@@ -77,7 +92,7 @@ final class BulkheadPolicy implements Policy, Admission {
         if (method.asynchronous()) {
             throw Detour.TAKEN;
         }
-        return permits.ticket(park());
+        return permits.ticket(park(permits));
     }
 
     @Override
@@ -87,11 +102,9 @@ final class BulkheadPolicy implements Policy, Admission {
 
     @Override
     public Layer around(Run run, long ticket) {
-        return new BulkheadLayer(this, run, ticket);
-    }
-
-    Permits permits() {
-        return permits;
+        return admission instanceof KeyedBulkhead keyed
+                ? keyed.around(run, ticket)
+                : new BulkheadLayer(this, (Permits) state, run, ticket);
     }
 
     BulkheadMeters meters() {
@@ -99,7 +112,7 @@ final class BulkheadPolicy implements Policy, Admission {
     }
 
     /** Has the thread wait for a permit, as far as it may. */
-    int park() {
+    int park(Permits permits) {
         if (maxWaitNanos == 0) {
             throw rejection("no more may; raise value, or let calls wait by maxWait");
         }
@@ -121,7 +134,7 @@ final class BulkheadPolicy implements Policy, Admission {
     }
 
     /** Puts an attempt of a method that returns a stage into the queue. */
-    QueuedCall queue() {
+    QueuedCall queue(Permits permits) {
         QueuedCall waiter = new QueuedCall(permits, environment.scheduler(), environment.clock());
         if (!permits.enqueue(waiter, bulkhead.waitingTaskQueue())) {
             throw queueFull();
@@ -141,10 +154,10 @@ final class BulkheadPolicy implements Policy, Admission {
     }
 
     private BulkheadException rejection(String why) {
-        permits.rejected();
+        state.rejected();
         meters.rejected();
-        String reason = permits.limit() + " run at a time, and " + why;
-        BulkheadException rejection = new BulkheadException("Bulkhead on " + method.site() + ": " + reason);
+        String reason = state.limit() + " run at a time" + scope.qualifier() + ", and " + why;
+        BulkheadException rejection = new BulkheadException(scope + ": " + reason);
         if (environment.wants(CallRejected.class)) {
             environment.publish(new CallRejected(method.site(), name(), reason), rejection);
         }

@@ -1,9 +1,6 @@
 package dev.reknit.runtime.bulkhead;
 
-import dev.reknit.runtime.Leasing;
 import dev.reknit.runtime.time.Clock;
-import dev.reknit.runtime.view.BulkheadView;
-import dev.reknit.runtime.view.Viewed;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -26,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The limit may change at any time. Permits that are held are kept; if they are more than the new limit, the next to be given
  * back go out of use.
  */
-public final class Permits implements Leasing, Viewed {
+public final class Permits implements BulkheadState {
     private final StripedPermits slots;
     private final LongAdder rejected = new LongAdder();
 
@@ -54,8 +51,12 @@ public final class Permits implements Leasing, Viewed {
     }
 
     @Override
-    public List<BulkheadView> views(String name, Clock clock) {
-        return List.of(new BulkheadView(name, limit(), running(), waiting(), acceptedTotal(), rejectedTotal()));
+    public void adopt(int permits, boolean measured, Clock clock) {
+        if (measured) {
+            measure(permits, clock);
+        } else {
+            fix(permits);
+        }
     }
 
     /** Takes a permit if that is easy; {@link StripedPermits#NONE} says that {@link #take} is to be asked. */
@@ -161,36 +162,37 @@ public final class Permits implements Leasing, Viewed {
     }
 
     /** One more call was rejected. */
-    void rejected() {
+    @Override
+    public void rejected() {
         rejected.increment();
     }
 
     /** How many may run at a time now. */
+    @Override
     public synchronized int limit() {
         return limit;
     }
 
     /** How many permits are held. Exact while nobody takes or gives one. */
+    @Override
     public int running() {
         return issued - slots.free();
     }
 
     /** How many wait. */
+    @Override
     public synchronized int waiting() {
         return queue.size();
     }
 
     /** How many permits were ever taken. Exact while nobody takes or gives one. */
+    @Override
     public synchronized long acceptedTotal() {
         return slots.gifts() - ownGifts + running();
     }
 
-    @Override
-    public int leased() {
-        return running() + waiting();
-    }
-
     /** How many calls were ever rejected. */
+    @Override
     public long rejectedTotal() {
         return rejected.sum();
     }

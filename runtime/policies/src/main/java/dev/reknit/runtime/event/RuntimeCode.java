@@ -32,6 +32,10 @@ public enum RuntimeCode implements Condition {
             "@Probe on an implementation class ignored",
             "class fieldType",
             "put @Probe on a method of the field's type"),
+    RATE_LIMIT_STORE_DOWN(
+            "ratelimit", ERROR, "back end of shared rate limits is down, onOutage applies", "failure", ""),
+    RATE_LIMIT_STORE_RECOVERED("ratelimit", INFO, "back end of shared rate limits has recovered", "", ""),
+    RATE_LIMIT_CLEANUP_FAILED("ratelimit", WARN, "idle rate limit buckets not deleted", "table sqlState", ""),
     LOCK_ACQUIRED("lock", DEBUG, "lock acquired", "", ""),
     LEADERSHIP_ACQUIRED("lock", INFO, "leadership acquired", "", ""),
     LEADER_ELECTION_FAILED("lock", WARN, "leader election failed, this process does not lead", "failure", ""),

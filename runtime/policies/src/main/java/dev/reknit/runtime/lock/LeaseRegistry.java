@@ -5,14 +5,17 @@ import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,10 @@ public final class LeaseRegistry implements AutoCloseable {
     private static final String FOLDER = "folder";
 
     private final Environment environment;
-    private final Map<String, NamedLock> locks = new HashMap<>();
+
+    /** Each lock references its key, and its holder and waiters reference the lock. So only idle locks are collected. */
+    private final Map<String, WeakReference<NamedLock>> locks = new WeakHashMap<>();
+
     private final Map<String, Leadership> leaderships = new ConcurrentHashMap<>();
     private final Map<String, Long> seen = new ConcurrentHashMap<>();
     private final Set<TransactionWatch> watches = new CopyOnWriteArraySet<>();
@@ -86,14 +92,17 @@ public final class LeaseRegistry implements AutoCloseable {
 
     /** The highest of those; 0 if there is none. */
     long seen(String lease) {
-        return seen.getOrDefault(lease, 0L);
+        return seen.getOrDefault(KeyedLockNames.tokenName(lease), 0L);
     }
 
     synchronized NamedLock lock(String name, @Nullable ClassLoader loader) {
-        NamedLock known = locks.get(name);
+        String lease = "lock " + name;
+        WeakReference<NamedLock> entry = locks.get(lease);
+        NamedLock known = entry == null ? null : entry.get();
         if (known == null) {
-            known = new NamedLock("lock " + name, store(loader), environment);
-            locks.put(name, known);
+            known = new NamedLock(lease, store(loader), environment);
+            locks.remove(lease); // Or put would keep the old key object.
+            locks.put(lease, new WeakReference<>(known));
         }
         return known;
     }

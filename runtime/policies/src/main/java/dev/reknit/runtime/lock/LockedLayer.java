@@ -25,12 +25,13 @@ final class LockedLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() {
-        Lease around = policy.held();
+        String name = policy.lockName(run);
+        Lease around = policy.held(name);
         outer = around != null && around.retain() ? around : null;
         if (outer != null) {
             return null;
         }
-        NamedLock lock = policy.lock();
+        NamedLock lock = policy.lock(name);
         NamedLock.Request asked = policy.counted(lock.request());
         if (run.method().asynchronous() && !asked.isDone()) {
             request = asked;

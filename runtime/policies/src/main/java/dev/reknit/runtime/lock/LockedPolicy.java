@@ -1,5 +1,6 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.Locked;
 import dev.reknit.LockedException;
 import dev.reknit.runtime.Admission;
@@ -10,13 +11,18 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.metrics.LockMeters;
+import dev.reknit.runtime.scope.CallScope;
+import dev.reknit.runtime.scope.Keys;
 import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
 /** Has attempts wait for the lock of a name. Each takes a question to the store, so none goes the short way. */
 final class LockedPolicy implements Policy {
     private final Locked locked;
+    private final CallScope scope;
+    private final String baseName;
     private final Guarded method;
     private final Environment environment;
     private final long maxWaitNanos;
@@ -26,6 +32,11 @@ final class LockedPolicy implements Policy {
     LockedPolicy(Locked locked, PlanContext context) {
         Violation.refuseAny(new LockNumbers(locked.value(), locked.maxWait()).violations(), "Locked", "");
         this.locked = locked;
+        this.scope = new CallScope("Locked", locked.scope(), locked.value(), context);
+        this.baseName = locked.value()
+                + (locked.scope() == BreakerScope.CLASS
+                        ? "[class=" + Keys.text(context.bean().getName()) + "]"
+                        : "");
         this.method = context.method();
         this.environment = context.environment();
         this.maxWaitNanos = Nanos.of(locked.maxWait(), locked.maxWaitUnit());
@@ -48,10 +59,15 @@ final class LockedPolicy implements Policy {
         return new LockedLayer(this, run);
     }
 
+    /** Returns the name of the lock that a call needs. */
+    String lockName(Run run) {
+        return scope.isKeyed() ? KeyedLockNames.of(baseName, scope.keyText(run.self(), run.key())) : baseName;
+    }
+
     /** The lease that the thread has already, in a call around this one; null if it has none. */
     @Nullable
-    Lease held() {
-        return Lease.held("lock " + locked.value());
+    Lease held(String lockName) {
+        return Lease.held("lock " + lockName);
     }
 
     /** An attempt has ended. Its lock stays until all transactions around it have. */
@@ -75,10 +91,10 @@ final class LockedPolicy implements Policy {
         return request;
     }
 
-    NamedLock lock() {
+    NamedLock lock(String lockName) {
         try {
             return LeaseRegistry.of(environment)
-                    .lock(locked.value(), method.site().owner().getClassLoader());
+                    .lock(lockName, method.site().owner().getClassLoader());
         } catch (RuntimeException unusable) {
             throw new LockedException(
                     name(), "Locked on " + method.site() + ": there are no locks: " + unusable.getMessage(), unusable);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.runtime.internal.KeyedLockNames;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +25,9 @@ final class MemoryLeaseStore implements LeaseStore {
         if (Boolean.TRUE.equals(held.put(name, true))) {
             return new Answer(0, "this program");
         }
-        return new Answer(tokens.merge(name, above + 1, (last, least) -> Math.max(last + 1, least)), "this program");
+        return new Answer(
+                tokens.merge(KeyedLockNames.tokenName(name), above + 1, (last, least) -> Math.max(last + 1, least)),
+                "this program");
     }
 
     @Override

@@ -65,6 +65,12 @@ final class FixedLimit implements Limit {
     }
 
     @Override
+    public boolean isIdle(long nowNanos) {
+        Window window = current;
+        return window.nanos == 0 || nowNanos - window.begin >= window.nanos;
+    }
+
+    @Override
     public long accepted() {
         Window window = current;
         while (window.isSealed()) {

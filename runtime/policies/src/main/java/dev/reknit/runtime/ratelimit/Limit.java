@@ -23,4 +23,7 @@ interface Limit {
 
     /** How many calls were ever let in. Exact while there are none. */
     long accepted();
+
+    /** Returns whether no earlier call restricts later ones, so that a new limit can replace this one. */
+    boolean isIdle(long nowNanos);
 }

@@ -3,7 +3,18 @@ package dev.reknit.runtime.ratelimit;
 import dev.reknit.runtime.Managed;
 
 /** A rate limit as JMX sees it. */
-record RateLimitBean(RateLimiter limiter) implements Managed, RateLimitMXBean {
+final class RateLimitBean implements Managed, RateLimitMXBean {
+    private volatile RateLimitState limiter;
+
+    RateLimitBean(RateLimitState limiter) {
+        this.limiter = limiter;
+    }
+
+    /** Follows a change of scope. */
+    void show(RateLimitState current) {
+        limiter = current;
+    }
+
     @Override
     public String beanType() {
         return "RateLimit";

@@ -53,6 +53,34 @@ public record RateLimitNumbers(
         return found;
     }
 
+    /** Checks the attributes for waiting, keys and sharing. */
+    public List<Violation> violations(long maxWait, long maxKeys, boolean shared, String name) {
+        List<Violation> found = new ArrayList<>();
+        if (maxWait < 0) {
+            found.add(new Violation("maxWait", Long.toString(maxWait), "0 (no waiting) or more"));
+        }
+        if (maxKeys < 1) {
+            found.add(new Violation("maxKeys", Long.toString(maxKeys), "1 or more"));
+        }
+        if (shared && name.isBlank()) {
+            found.add(new Violation(
+                    "name", "\"\"", "with shared = true, the name under which all processes share the limit"));
+        }
+        if (shared && type == RateLimitType.ROLLING) {
+            found.add(new Violation("type", type.name(), "FIXED or SMOOTH with shared = true"));
+        }
+        if (shared && minSpacing > 0) {
+            found.add(new Violation(
+                    "minSpacing",
+                    Long.toString(minSpacing),
+                    "0 with shared = true; for even spacing, use value = 1, type = SMOOTH and a short window"));
+        }
+        if (shared && value > Nanos.of(window, windowUnit)) {
+            found.add(new Violation("value", Integer.toString(value), "at most one per nanosecond with shared = true"));
+        }
+        return found;
+    }
+
     /** Whether the spacing alone keeps calls below the limit. */
     public boolean spacingSuffices() {
         long spacing = Nanos.of(minSpacing, minSpacingUnit);

@@ -1,40 +1,57 @@
 package dev.reknit.runtime.ratelimit;
 
+import dev.reknit.OnOutage;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitException;
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.Deadline;
+import dev.reknit.runtime.Detour;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
+import dev.reknit.runtime.RateLimitStore;
+import dev.reknit.runtime.RateLimitStores;
 import dev.reknit.runtime.Run;
-import dev.reknit.runtime.event.Event.CallRejected;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RateLimitMeters;
+import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.time.Nanos;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Limits how often a method is called. A {@link RateLimiter} is what is kept when the plan changes. */
-final class RateLimitPolicy implements Policy, Admission {
-    private final RateLimit limit;
+/** Limits how often a method is called. Calls that wait, or ask a back end, go through {@link RateLimitLayer}. */
+final class RateLimitPolicy implements Policy {
     private final RateLimitSettings settings;
+    private final CallScope scope;
+    private final long maxWaitNanos;
+    private final int maxKeys;
+    private final boolean shared;
+    private final RateLimit limit;
     private final Site site;
     private final Environment environment;
-    private final RateLimiter limiter;
+    private final RateLimitState state;
+    private final RateLimitBean bean;
     private final RateLimitMeters meters;
 
     RateLimitPolicy(RateLimit limit, PlanContext context) {
         this.limit = limit;
         settings = RateLimitSettings.of(limit);
+        scope = new CallScope(name(), limit.scope(), limit.name(), context);
+        maxWaitNanos = Math.min(RateLimitNumbers.LONGEST_NANOS, Nanos.of(limit.maxWait(), limit.maxWaitUnit()));
+        maxKeys = limit.maxKeys();
+        shared = limit.shared();
         site = context.method().site();
         environment = context.environment();
-        limiter = context.state(RateLimiter.class, () -> new RateLimiter(settings, environment.clock()));
-        var bean = context.state(RateLimitBean.class, () -> new RateLimitBean(limiter));
+        state = scope.isKeyed()
+                ? scope.state(KeyedLimiters.class, () -> new KeyedLimiters(settings, environment.clock()))
+                : scope.state(RateLimiter.class, () -> new RateLimiter(settings, environment.clock()));
+        bean = scope.state(RateLimitBean.class, () -> new RateLimitBean(state));
         meters = new RateLimitMeters(context.meters());
     }
 
@@ -45,26 +62,27 @@ final class RateLimitPolicy implements Policy, Admission {
 
     @Override
     public void activate() {
-        limiter.adopt(settings);
+        scope.announce(List.of(settings, shared));
+        if (state instanceof KeyedLimiters keys) {
+            keys.adopt(settings);
+        } else {
+            ((RateLimiter) state).adopt(settings);
+        }
+        bean.show(state);
     }
 
+    /** Each case has its own class, so that a call site compiles only the one that it uses. */
     @Override
     public Admission admission() {
-        return this;
-    }
-
-    @Override
-    public long enter(@Nullable Object self, @Nullable Object key) {
-        if (!limiter.takeQuickly()) {
-            take();
+        if (shared) {
+            return Admission.DETOUR;
         }
-        return QUIET;
-    }
-
-    /** Not called: who is in owes nothing. */
-    @Override
-    public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
-        return true;
+        if (maxWaitNanos > 0) {
+            return new Waiting(this);
+        }
+        return state instanceof KeyedLimiters keys
+                ? new Keyed(this, scope, keys)
+                : new Unkeyed(this, (RateLimiter) state);
     }
 
     @Override
@@ -72,52 +90,146 @@ final class RateLimitPolicy implements Policy, Admission {
         return List.of(meters.permitted());
     }
 
-    /** Each attempt after the first takes a permit of its own. */
     @Override
     public Layer around(Run run, long ticket) {
-        if (ticket == QUIET) {
+        if (ticket == Admission.QUIET) {
             meters.asked(true);
         }
-        return new Layer() {
-            @Override
-            public @Nullable CompletionStage<?> before() {
-                enter(null, null);
-                meters.asked(true);
-                return null;
-            }
-
-            @Override
-            public long after() {
-                return PASS;
-            }
-        };
+        return new RateLimitLayer(this, run);
     }
 
-    private void take() {
-        long wait = limiter.take();
-        if (wait != Limit.TAKEN) {
-            throw rejection(Duration.ofNanos(wait));
+    boolean isShared() {
+        return shared;
+    }
+
+    OnOutage onOutage() {
+        return limit.onOutage();
+    }
+
+    RateLimitState state() {
+        return state;
+    }
+
+    /** Returns how long the current call may wait. */
+    long waitLimitNanos() {
+        return maxWaitNanos == 0 ? 0 : Math.min(maxWaitNanos, Deadline.remainingNanos(environment));
+    }
+
+    /** Requests a local permit; see {@link PermitQueue#add}. */
+    CompletableFuture<Long> request(Run run, long waitLimitNanos) {
+        if (maxWaitNanos == 0) {
+            return CompletableFuture.completedFuture(take(run.self(), run.key()));
+        }
+        CompletableFuture<Long> request = new CompletableFuture<>();
+        boolean queued;
+        do {
+            queued = limiter(run.self(), run.key()).enqueue(request, waitLimitNanos, environment.scheduler());
+        } while (!queued);
+        return request;
+    }
+
+    /** Requests a permit from the back end. The result is empty if that is down. */
+    CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(Run run, long waitLimitNanos) {
+        RateLimitSettings now = state.settings();
+        RateLimitStore.PermitRequest request = new RateLimitStore.PermitRequest(
+                limit.name().strip(),
+                scope.isKeyed() ? scope.keyText(run.self(), run.key()) : "",
+                now.value(),
+                Duration.ofNanos(now.windowNanos()),
+                now.type(),
+                Duration.ofNanos(waitLimitNanos));
+        return RateLimitStores.of(environment).reserve(request, site);
+    }
+
+    /** Counts an attempt that has its permit, or throws its rejection. */
+    void conclude(long outcome) {
+        check(outcome);
+        meters.asked(true);
+    }
+
+    private long take(@Nullable Object self, @Nullable Object key) {
+        while (true) {
+            RateLimiter limiter = limiter(self, key);
+            long wait = limiter.take();
+            if (!limiter.isRetired()) {
+                return wait;
+            }
         }
     }
 
-    private RateLimitException rejection(Duration wait) {
-        String reason = "more than " + limit.value() + " calls per "
-                + text(limit.window(), limit.windowUnit())
-                + (limit.minSpacing() == 0
-                        ? ""
-                        : ", or less than " + text(limit.minSpacing(), limit.minSpacingUnit()) + " apart");
+    private RateLimiter limiter(@Nullable Object self, @Nullable Object key) {
+        if (!(state instanceof KeyedLimiters keys)) {
+            return (RateLimiter) state;
+        }
+        RateLimiter limiter = keys.of(scope.key(self, key), maxKeys);
+        if (limiter == null) {
+            state.count(false);
+            throw rejection(maxKeys + " other keys are in use", keys.sweepIntervalNanos(), ", or raise maxKeys");
+        }
+        return limiter;
+    }
+
+    private void check(long wait) {
+        if (wait != Limit.TAKEN) {
+            RateLimitSettings now = state.settings();
+            String spacing =
+                    now.minSpacingNanos() == 0 ? "" : ", or less than " + Nanos.text(now.minSpacingNanos()) + " apart";
+            throw rejection(
+                    "more than " + now.value() + " calls per " + Nanos.text(now.windowNanos()) + scope.qualifier()
+                            + spacing,
+                    wait,
+                    maxWaitNanos == 0 ? ", or raise value" : ", or raise value or maxWait");
+        }
+    }
+
+    /** Reports a rejection, and returns its exception. */
+    RateLimitException rejection(String reason, long waitNanos, String remedy) {
         meters.asked(false);
         RateLimitException rejection = new RateLimitException(
-                "RateLimit on " + site + ": " + reason + "; call again in " + Nanos.text(wait.toNanos())
-                        + ", or raise value",
-                wait);
-        if (environment.wants(CallRejected.class)) {
-            environment.publish(new CallRejected(site, name(), reason), rejection);
+                scope + ": " + reason + "; call again in " + Nanos.text(waitNanos) + remedy,
+                Duration.ofNanos(waitNanos));
+        if (environment.wants(Event.CallRejected.class)) {
+            environment.publish(new Event.CallRejected(site, name(), reason), rejection);
         }
         return rejection;
     }
 
-    private static String text(long amount, ChronoUnit unit) {
-        return Nanos.text(Nanos.of(amount, unit));
+    /** An admission whose permits are never returned. */
+    private interface Consuming extends Admission {
+        @Override
+        default boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
+            return true;
+        }
+    }
+
+    private record Unkeyed(RateLimitPolicy policy, RateLimiter limiter) implements Consuming {
+        @Override
+        public long enter(@Nullable Object self, @Nullable Object key) {
+            if (!limiter.takeQuickly()) {
+                policy.check(limiter.take());
+            }
+            return QUIET;
+        }
+    }
+
+    private record Keyed(RateLimitPolicy policy, CallScope scope, KeyedLimiters keys) implements Consuming {
+        @Override
+        public long enter(@Nullable Object self, @Nullable Object key) {
+            if (!keys.takeQuickly(scope.key(self, key))) {
+                policy.check(policy.take(self, key));
+            }
+            return QUIET;
+        }
+    }
+
+    private record Waiting(RateLimitPolicy policy) implements Consuming {
+        @Override
+        public long enter(@Nullable Object self, @Nullable Object key) {
+            RateLimiter limiter = policy.limiter(self, key);
+            if (limiter.hasWaiters() || limiter.poll() != Limit.TAKEN || limiter.isRetired()) {
+                throw Detour.TAKEN;
+            }
+            return QUIET;
+        }
     }
 }

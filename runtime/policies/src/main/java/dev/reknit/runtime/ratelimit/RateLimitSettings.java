@@ -20,11 +20,22 @@ record RateLimitSettings(int value, long windowNanos, long minSpacingNanos, Rate
      */
     static RateLimitSettings of(RateLimit limit) {
         Violation.refuseAny(RateLimitNumbers.of(limit).violations(), "RateLimit", "");
+        Violation.refuseAny(
+                RateLimitNumbers.of(limit).violations(limit.maxWait(), limit.maxKeys(), limit.shared(), limit.name()),
+                "RateLimit",
+                "");
         return new RateLimitSettings(
                 limit.value(),
                 Nanos.of(limit.window(), limit.windowUnit()),
                 Nanos.of(limit.minSpacing(), limit.minSpacingUnit()),
                 limit.type());
+    }
+
+    /** Returns a lower bound of the time between the next permit and the one that follows {@code ahead} others. */
+    long backlogNanos(int ahead) {
+        double byRate =
+                type == RateLimitType.SMOOTH ? (double) ahead * permitNanos() : (double) (ahead / value) * windowNanos;
+        return (long) Math.min(RateLimitNumbers.LONGEST_NANOS, Math.max(byRate, (double) ahead * minSpacingNanos));
     }
 
     /** The time in which one permit comes, if they come evenly; rounded up, so that they do not come too fast. */

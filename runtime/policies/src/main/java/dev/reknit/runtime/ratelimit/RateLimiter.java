@@ -1,17 +1,18 @@
 package dev.reknit.runtime.ratelimit;
 
 import dev.reknit.runtime.time.Clock;
-import dev.reknit.runtime.view.RateLimitView;
-import dev.reknit.runtime.view.Viewed;
-import java.util.List;
+import dev.reknit.runtime.time.Scheduler;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limit of one method on one class, whatever its type is at the time, and what came of it. Safe for use by several
- * threads.
+ * One rate limit, whatever its current type, with its counts and its waiting calls. Thread-safe.
  */
-public final class RateLimiter implements Viewed {
+public final class RateLimiter implements RateLimitState {
+    private static final int INITIAL_RING_OF_KEY = 4;
+
+    private final boolean keyed;
     private final Clock clock;
     private final LongAdder rejected = new LongAdder();
     private volatile RateLimitSettings settings;
@@ -23,15 +24,36 @@ public final class RateLimiter implements Viewed {
     /** How many calls were let in by limits of other types before. */
     private volatile long acceptedBefore;
 
+    /** Null until a call has to wait. */
+    private volatile @Nullable PermitQueue queue;
+
+    /** Set while {@link #retire} decides, and for good if it succeeds. */
+    private volatile boolean retiring;
+
     RateLimiter(RateLimitSettings settings, Clock clock) {
+        this(settings, clock, false);
+    }
+
+    /** Creates a limiter. That of a key starts small, and with all permits, as the idle one that it may replace had. */
+    RateLimiter(RateLimitSettings settings, Clock clock, boolean keyed) {
+        this.keyed = keyed;
         this.clock = clock;
         this.settings = settings;
         limit = begin(settings);
     }
 
     @Override
-    public List<RateLimitView> views(String name, Clock now) {
-        return List.of(new RateLimitView(name, toString(), acceptedTotal(), rejectedTotal()));
+    public RateLimitSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public synchronized void count(boolean accepted) {
+        if (accepted) {
+            acceptedBefore++;
+        } else {
+            rejected.increment();
+        }
     }
 
     /** Lets a call in if that needs no clock; false says that {@link #take} is to be asked. */
@@ -53,6 +75,46 @@ public final class RateLimiter implements Viewed {
         return wait;
     }
 
+    /** Like {@link #take}, but does not count a rejection. */
+    long poll() {
+        return limit.take(clock);
+    }
+
+    boolean hasWaiters() {
+        PermitQueue known = queue;
+        return known != null && !known.isEmpty();
+    }
+
+    /** Queues a request as {@link PermitQueue#add} does. Returns false if this limiter is retired. */
+    synchronized boolean enqueue(CompletableFuture<Long> request, long maxWaitNanos, Scheduler scheduler) {
+        if (retiring) {
+            return false;
+        }
+        PermitQueue known = queue != null ? queue : new PermitQueue(this, clock, scheduler);
+        queue = known;
+        known.add(request, maxWaitNanos);
+        return true;
+    }
+
+    /**
+     * Takes this limiter out of use if it is idle. It sets the flag and then reads the limit; a caller takes a permit
+     * and then reads the flag. So either the permit prevents the retirement, or the caller takes another elsewhere.
+     */
+    synchronized boolean retire() {
+        retiring = true;
+        retiring = !hasWaiters() && limit.isIdle(clock.nanoTime());
+        return retiring;
+    }
+
+    boolean isRetired() {
+        if (!retiring) {
+            return false;
+        }
+        synchronized (this) {
+            return retiring;
+        }
+    }
+
     /**
      * Goes on by other settings. What was let in counts on, unless the type changes or spacing comes or goes, where
      * the limit begins anew.
@@ -70,13 +132,17 @@ public final class RateLimiter implements Viewed {
             limit = begin(next);
             acceptedBefore += old.accepted();
         }
+        PermitQueue waiting = queue;
+        if (waiting != null) {
+            waiting.drain();
+        }
     }
 
     private Limit begin(RateLimitSettings by) {
         Limit plain = switch (by.type()) {
             case FIXED -> new FixedLimit(by);
-            case ROLLING -> new RollingLimit(by);
-            case SMOOTH -> new SmoothLimit(by, clock);
+            case ROLLING -> new RollingLimit(by, keyed ? INITIAL_RING_OF_KEY : Integer.MAX_VALUE);
+            case SMOOTH -> new SmoothLimit(by, keyed ? by.value() : 1, clock);
         };
         boolean spaced = by.minSpacingNanos() > 0;
         fixed = !spaced && plain instanceof FixedLimit quick ? quick : null;
@@ -84,11 +150,13 @@ public final class RateLimiter implements Viewed {
     }
 
     /** How many calls were ever let in. Exact while there are none. */
+    @Override
     public long acceptedTotal() {
         return acceptedBefore + limit.accepted();
     }
 
     /** How many calls were ever rejected. */
+    @Override
     public long rejectedTotal() {
         return rejected.sum();
     }

@@ -19,8 +19,12 @@ import java.util.Arrays;
 final class RollingLimit implements Limit {
     private volatile Ring current;
 
-    RollingLimit(RateLimitSettings settings) {
-        current = new Ring(settings, 0);
+    /** The size of the ring, if the limit is not lower. It doubles when more calls than that fall into one window. */
+    private int capacity;
+
+    RollingLimit(RateLimitSettings settings, int capacity) {
+        this.capacity = capacity;
+        current = new Ring(settings, capacity, 0);
     }
 
     @Override
@@ -41,12 +45,21 @@ final class RollingLimit implements Limit {
                     if (ring.take(turn, oldest, now)) {
                         return TAKEN;
                     }
+                } else if (ring.size() < ring.settings.value()) {
+                    grow(ring, clock);
                 } else if (elapsed >= 0) {
                     return ring.settings.windowNanos() - elapsed;
                 } else {
                     clockWentBack(ring, clock);
                 }
             }
+        }
+    }
+
+    private synchronized void grow(Ring ring, Clock clock) {
+        if (ring == current) {
+            capacity *= 2;
+            adopt(ring.settings, clock);
         }
     }
 
@@ -60,7 +73,14 @@ final class RollingLimit implements Limit {
     public synchronized void adopt(RateLimitSettings settings, Clock clock) {
         Ring old = current;
         long turns = old.seal();
-        current = old.copy(settings, turns, clock.nanoTime());
+        current = old.copy(settings, capacity, turns, clock.nanoTime());
+    }
+
+    @Override
+    public boolean isIdle(long nowNanos) {
+        Ring ring = current;
+        long turn = ring.head;
+        return turn == 0 || Ring.between(ring.word(turn - 1), nowNanos) >= ring.settings.windowNanos();
     }
 
     @Override
@@ -95,10 +115,10 @@ final class RollingLimit implements Limit {
 
         volatile long head;
 
-        Ring(RateLimitSettings settings, long acceptedBefore) {
+        Ring(RateLimitSettings settings, int capacity, long acceptedBefore) {
             this.settings = settings;
             this.acceptedBefore = acceptedBefore;
-            words = new long[settings.value()];
+            words = new long[Math.min(capacity, settings.value())];
             Arrays.fill(words, 1);
         }
 
@@ -150,9 +170,9 @@ final class RollingLimit implements Limit {
         }
 
         /** What a sealed ring knows of the latest calls, none later than now. */
-        Ring copy(RateLimitSettings to, long turns, long now) {
+        Ring copy(RateLimitSettings to, int capacity, long turns, long now) {
             int kept = (int) Math.min(turns, Math.min(words.length, to.value()));
-            Ring copy = new Ring(to, acceptedBefore + turns - kept);
+            Ring copy = new Ring(to, capacity, acceptedBefore + turns - kept);
             for (int i = 0; i < kept; i++) {
                 long word = word(turns - kept + i);
                 long elapsed = between(word == SEALED ? oldest : word, now);

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A token bucket: a permit comes every so often and is kept while nobody needs it, up to a number. There is one to begin with.
+ * A token bucket: a permit comes every so often and is kept while nobody needs it, up to a number.
  * The state is one number, the time at which the bucket will be full again if nobody comes: a call moves it on by
  * the time that one permit takes to come, and is let in if it is then not further away than an empty bucket takes to fill.
  * (The generic cell rate algorithm in its form of virtual scheduling, ITU-T I.371, annex A.) Lock-free, no
@@ -15,8 +15,8 @@ final class SmoothLimit implements Limit {
     private final LongAdder accepted = new LongAdder();
     private volatile Bucket current;
 
-    SmoothLimit(RateLimitSettings settings, Clock clock) {
-        current = new Bucket(settings, 1, clock.nanoTime());
+    SmoothLimit(RateLimitSettings settings, int initialPermits, Clock clock) {
+        current = new Bucket(settings, initialPermits, clock.nanoTime());
     }
 
     @Override
@@ -56,6 +56,11 @@ final class SmoothLimit implements Limit {
         long there = old.fillNanos - Math.min(old.fillNanos, Math.max(0, full - now));
         double permits = Math.min(settings.value(), (double) there / old.permitNanos);
         current = new Bucket(settings, permits, now);
+    }
+
+    @Override
+    public boolean isIdle(long nowNanos) {
+        return current.full.get() - nowNanos <= 0;
     }
 
     @Override

@@ -67,6 +67,11 @@ final class SpacedLimit implements Limit {
     }
 
     @Override
+    public boolean isIdle(long nowNanos) {
+        return (!any || nowNanos - last >= spacingNanos) && limit.isIdle(nowNanos);
+    }
+
+    @Override
     public long accepted() {
         return limit.accepted();
     }

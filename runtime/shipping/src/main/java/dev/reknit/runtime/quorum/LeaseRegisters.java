@@ -1,9 +1,11 @@
 package dev.reknit.runtime.quorum;
 
+import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.time.Clock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -41,11 +43,14 @@ record LeaseRegisters(Proposer proposer, Clock clock, String holder, long length
         }
 
         boolean isHeld(long ageMillis) {
-            return lengthMillis > 0 && ageMillis <= lengthMillis + lengthMillis / MARGIN;
+            return lengthMillis > 0 && ageMillis <= withMargin(lengthMillis);
         }
     }
 
     CompletableFuture<LeaseStore.Answer> take(String name, long above) {
+        if (KeyedLockNames.isKeyed(name)) {
+            return takeKeyed(name, above);
+        }
         Proposer.Change take = (bytes, ageMillis) -> {
             Grant last = Grant.of(bytes);
             long token =
@@ -58,6 +63,21 @@ record LeaseRegisters(Proposer proposer, Clock clock, String holder, long length
         });
     }
 
+    private CompletableFuture<LeaseStore.Answer> takeKeyed(String name, long above) {
+        long minToken = Math.max(above + 1, clock.instant().toEpochMilli());
+        Proposer.Change take = (bytes, ageMillis) ->
+                new KeyedLeases(bytes, ageMillis).take(name, holder, minToken, withMargin(lengthMillis));
+        return proposer.change(KeyedLeases.register(name), take).thenApply(outcome -> {
+            KeyedLeases.Held held = Objects.requireNonNull(
+                    new KeyedLeases(outcome.bytes(), 0).held().get(name));
+            return new LeaseStore.Answer(outcome.changed() ? held.token() : 0, held.holder());
+        });
+    }
+
+    private static long withMargin(long millis) {
+        return millis + millis / MARGIN;
+    }
+
     CompletableFuture<Boolean> renew(String name, long token) {
         return extend(name, token, lengthMillis);
     }
@@ -67,6 +87,11 @@ record LeaseRegisters(Proposer proposer, Clock clock, String holder, long length
     }
 
     private CompletableFuture<Boolean> extend(String name, long token, long millis) {
+        if (KeyedLockNames.isKeyed(name)) {
+            Proposer.Change extend =
+                    (bytes, ageMillis) -> new KeyedLeases(bytes, ageMillis).extend(name, token, withMargin(millis));
+            return proposer.change(KeyedLeases.register(name), extend).thenApply(Proposer.Outcome::changed);
+        }
         Proposer.Change extend = (bytes, ageMillis) -> {
             Grant last = Grant.of(bytes);
             return last.token == token && last.lengthMillis > 0 ? new Grant(token, holder, millis).bytes() : null;

@@ -176,14 +176,20 @@ public final class Quorum implements AutoCloseable {
     public List<Holder> holders() {
         List<Holder> holders = new ArrayList<>();
         for (String each : await(proposer.names())) {
-            if (each.startsWith(LeaseRegisters.PREFIX)) {
+            if (each.startsWith(LeaseRegisters.PREFIX) || each.startsWith(KeyedLeases.PREFIX)) {
                 AtomicLong age = new AtomicLong();
                 Proposer.Change look = (bytes, ageMillis) -> {
                     age.set(ageMillis);
                     return null;
                 };
-                LeaseRegisters.Grant grant = LeaseRegisters.Grant.of(
-                        await(proposer.change(each, look)).bytes());
+                byte[] content = await(proposer.change(each, look)).bytes();
+                if (each.startsWith(KeyedLeases.PREFIX)) {
+                    new KeyedLeases(content, age.get())
+                            .held()
+                            .forEach((name, held) -> holders.add(new Holder(name, held.token(), held.holder())));
+                    continue;
+                }
+                LeaseRegisters.Grant grant = LeaseRegisters.Grant.of(content);
                 if (grant.isHeld(age.get())) {
                     holders.add(
                             new Holder(each.substring(LeaseRegisters.PREFIX.length()), grant.token(), grant.holder()));

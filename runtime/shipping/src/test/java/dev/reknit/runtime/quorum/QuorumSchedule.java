@@ -2,6 +2,7 @@ package dev.reknit.runtime.quorum;
 
 import static dev.reknit.runtime.quorum.SimulatedWorld.MS;
 
+import dev.reknit.runtime.internal.KeyedLockNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -41,6 +42,9 @@ final class QuorumSchedule {
     /** Whether the clock of member a jumps. Then b stays, so that a is never a majority. */
     private final boolean clockJumps;
 
+    /** Every other schedule uses a keyed lock, beside a neighbour in the same register. */
+    private final String lock;
+
     private char nextItem = '!';
     private long highestToken;
     private long acknowledgedEpoch;
@@ -57,6 +61,7 @@ final class QuorumSchedule {
 
     QuorumSchedule(long seed, Defect defect) {
         this.defect = defect;
+        lock = defect == Defect.NONE && seed % 2 == 1 ? "lock a[key=Aa]" : "lock";
         world = new SimulatedWorld(seed);
         rounds = new Rounds(world, world, world, world.random, 400 * MS);
         clockJumps = draw(4) == 0;
@@ -72,6 +77,14 @@ final class QuorumSchedule {
             Proposer program = proposer();
             repeat(7, 500, () -> useList(program));
             repeat(5, 700, () -> useLease(new LeaseRegisters(program, world, "a program", LEASE_MILLIS)));
+            if (KeyedLockNames.isKeyed(lock)) {
+                repeat(
+                        3,
+                        700,
+                        () -> new LeaseRegisters(program, world, "a neighbour", 1)
+                                .take("lock a[key=BB]", 0)
+                                .thenAccept(answer -> {}));
+            }
         }
         for (int i = 0; i < 2; i++) {
             Reconfiguration operator = new Reconfiguration(rounds, proposer());
@@ -149,7 +162,7 @@ final class QuorumSchedule {
         long asked = world.nanoTime();
         long highestBefore = highestToken;
         world.store("a").clockOffset += clockJumps ? draw(10_000) : 0;
-        return leases.take("lock", 0).thenAccept(answer -> {
+        return leases.take(lock, 0).thenAccept(answer -> {
             long token = answer.token();
             if (token != 0) {
                 count("leases");
@@ -165,9 +178,9 @@ final class QuorumSchedule {
         long asked = world.nanoTime();
         if (draw(3) == 0 || heldUntil.get(token) == 0) {
             heldUntil.put(token, 0L);
-            return leases.release("lock", token).thenAccept(released -> {});
+            return leases.release(lock, token).thenAccept(released -> {});
         }
-        return leases.renew("lock", token).thenAccept(renewed -> {
+        return leases.renew(lock, token).thenAccept(renewed -> {
             if (renewed) {
                 hold(token, asked);
             }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import java.nio.ByteBuffer;
@@ -12,6 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * For each lock and lead, the highest token under which a store was written. A holder knows by its own clock that it is late, unless that stood still with its
  * machine; then the store knows, if a later holder was there.
+ *
+ * <p>All keyed locks share one token, which bounds the memory. Holders of different keys overlap, so it fences only
+ * those that took their lock before this process read the store: from then on no other process writes, and within this
+ * one the holders of a key follow each other.
  *
  * <p>A token is a record of the log before the first one that is written under it, so it costs no force of its own. Those who use the store do not see these
  * records. Safe for use by several threads.
@@ -29,6 +34,9 @@ final class FencingTokens {
 
     /** Whether the log was read from its beginning, as it is when durable objects are looked for. */
     private volatile boolean complete;
+
+    /** The highest token of a keyed lock that was in the log when it was read. */
+    private volatile long keyedFloor;
 
     private record Token(long number, long position) {}
 
@@ -53,6 +61,8 @@ final class FencingTokens {
         });
         if (isFirst) {
             highest.forEach((name, token) -> LeaseRegistry.of(environment).goOnAbove(name, token.number()));
+            keyedFloor =
+                    highest.getOrDefault(KeyedLockNames.ALL, new Token(0, 0)).number();
             complete = true;
         }
     }
@@ -95,10 +105,11 @@ final class FencingTokens {
     }
 
     private long admit(String name, long token) {
-        Token known = highest.get(name);
-        return known != null && known.number() >= token
-                ? known.number()
-                : write(name, token).number();
+        Token known = highest.get(KeyedLockNames.tokenName(name));
+        if (known == null || known.number() < token) {
+            known = write(KeyedLockNames.tokenName(name), token);
+        }
+        return KeyedLockNames.isKeyed(name) ? Math.max(token, keyedFloor) : known.number();
     }
 
     private Token write(String name, long number) {
@@ -107,7 +118,9 @@ final class FencingTokens {
                 number,
                 store.append(TYPE, to -> to.putLong(MAGIC).putLong(number).put(text), Durability.ASYNC));
         highest.put(name, token);
-        LeaseRegistry.of(environment).goOnAbove(name, number);
+        if (!KeyedLockNames.isKeyed(name)) {
+            LeaseRegistry.of(environment).goOnAbove(name, number);
+        }
         return token;
     }
 

@@ -4,6 +4,7 @@ import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.BreakerScope;
 import dev.reknit.Durability;
 import dev.reknit.LeaderOnly;
 import dev.reknit.Locked;
@@ -17,6 +18,7 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -89,6 +91,41 @@ class FencingTest {
                 writeWithToken(42, guard, store);
             });
         }
+    }
+
+    @Test
+    void keyedLocks_mayOverlap_andAreFencedAfterARestart() {
+        Guard keyed =
+                Guard.of("keyed", policy(Locked.class).with(Locked::value, "a").with(Locked::scope, BreakerScope.KEY));
+        program(store -> {
+            keyed.call("slow", () -> {
+                for (int i = 0; i < 100; i++) {
+                    keyed.call(i, () -> write(store));
+                }
+                return write(store);
+            });
+            long end = store.durable();
+            store.prune(end);
+            assertThat(store.durable() - end).as("tokens carried over").isLessThanOrEqualTo(3);
+        });
+        program(store -> {
+            assertThatThrownBy(() -> keyed.call(7, () -> write(store))).isInstanceOf(LockedException.class);
+            writeWithToken(102, keyed, store);
+        });
+    }
+
+    @Test
+    void idleLock_isCollected_andAHeldOneIsNot() {
+        program(store -> {
+            LeaseRegistry registry = LeaseRegistry.of(Environment.current());
+            WeakReference<NamedLock> idle = new WeakReference<>(registry.lock("idle", null));
+            LOCKED.run(() -> {
+                WeakReference<NamedLock> held = new WeakReference<>(registry.lock("report", null));
+                System.gc();
+                assertThat(idle.get()).isNull();
+                assertThat(registry.lock("report", null)).isSameAs(held.get());
+            });
+        });
     }
 
     @Test

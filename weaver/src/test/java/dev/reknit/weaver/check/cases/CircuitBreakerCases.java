@@ -162,8 +162,6 @@ final class CircuitBreakerCases {
         void twoKeys(@Key String host, @Key int port) {}
 
         @CircuitBreaker
-        @Expect("warning: @CircuitBreaker.scope = METHOD: does not tell calls apart by the parameter that is marked"
-                + " with @Key; for that, write scope = KEY")
         void keyWithoutScope(@Key String host) {}
 
         @CircuitBreaker(scope = BreakerScope.INSTANCE)

@@ -1,0 +1,134 @@
+package dev.reknit.bucket4j;
+
+import dev.reknit.RateLimitType;
+import dev.reknit.runtime.RateLimitStore;
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.VerboseResult;
+import io.github.bucket4j.distributed.proxy.ProxyManager;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Runs Bucket4j's blocking requests on a few threads, so that every back end has a deadline and blocks no stage. */
+final class BucketStore implements RateLimitStore {
+    private static final int THREADS = 8;
+    private static final int MAX_EXHAUSTED = 10_000;
+
+    private final ProxyManager<String> buckets;
+    private final Runnable housekeeping;
+    private final Duration timeout;
+    private final ThreadPoolExecutor threads;
+
+    /** When the next permit of an empty bucket is due, so that a flood of rejected calls spares the back end. */
+    private final Map<String, Long> exhaustedUntil = new ConcurrentHashMap<>();
+
+    private volatile long lastAnswerNanos = System.nanoTime();
+
+    BucketStore(ProxyManager<String> buckets, Runnable housekeeping, Duration timeout) {
+        this.buckets = buckets;
+        this.housekeeping = housekeeping;
+        this.timeout = timeout;
+        threads = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+            Thread thread = new Thread(null, task, "reknit-bucket4j", 0, false);
+            thread.setDaemon(true);
+            return thread;
+        });
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public CompletionStage<Reservation> reserve(PermitRequest request) {
+        String id = id(request);
+        Reservation known = knownRejection(id, request);
+        if (known != null) {
+            return CompletableFuture.completedFuture(known);
+        }
+        long began = System.nanoTime();
+        CompletableFuture<Reservation> answer = new CompletableFuture<>();
+        FutureTask<?> task = new FutureTask<>(() -> serve(id, request, answer), true);
+        threads.execute(task);
+        return answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionallyCompose(failure -> {
+            if (!(failure instanceof TimeoutException)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            task.cancel(true);
+            threads.remove(task);
+            // A back end that still answers others is overloaded. Treating that as an outage would lift the limit.
+            return lastAnswerNanos - began > timeout.toNanos() / 2
+                    ? CompletableFuture.completedFuture(new Reservation(false, timeout))
+                    : CompletableFuture.failedFuture(
+                            new TimeoutException("no answer within " + timeout.toMillis() + " ms"));
+        });
+    }
+
+    private void serve(String id, PermitRequest request, CompletableFuture<Reservation> answer) {
+        try {
+            Reservation known = knownRejection(id, request);
+            answer.complete(known != null ? known : ask(id, request));
+        } catch (InterruptedException | RuntimeException | LinkageError failure) {
+            answer.completeExceptionally(failure);
+            return;
+        }
+        housekeeping.run();
+    }
+
+    private Reservation ask(String id, PermitRequest request) throws InterruptedException {
+        long began = System.nanoTime();
+        AtomicLong delay = new AtomicLong();
+        // The blocking API reserves a permit and then parks. This strategy only records for how long.
+        VerboseResult<Boolean> result = buckets.getProxy(id, () -> configuration(request))
+                .asBlocking()
+                .asVerbose()
+                .tryConsume(1, Math.max(1, request.maxWait().toNanos()), delay::set);
+        lastAnswerNanos = System.nanoTime();
+        if (result.getValue()) {
+            return new Reservation(true, Duration.ofNanos(delay.get()));
+        }
+        long wait = result.getState()
+                .calculateDelayNanosAfterWillBePossibleToConsume(1, result.getOperationTimeNanos(), true);
+        if (exhaustedUntil.size() >= MAX_EXHAUSTED) {
+            exhaustedUntil.clear();
+        }
+        exhaustedUntil.put(id, began + wait);
+        return new Reservation(false, Duration.ofNanos(wait));
+    }
+
+    private @Nullable Reservation knownRejection(String id, PermitRequest request) {
+        Long until = exhaustedUntil.get(id);
+        long wait = until == null ? 0 : until - System.nanoTime();
+        return wait > request.maxWait().toNanos() ? new Reservation(false, Duration.ofNanos(wait)) : null;
+    }
+
+    private static BucketConfiguration configuration(PermitRequest request) {
+        int permits = request.permits();
+        return BucketConfiguration.builder()
+                .addLimit(limit -> request.type() == RateLimitType.SMOOTH
+                        ? limit.capacity(permits).refillGreedy(permits, request.window())
+                        : limit.capacity(permits).refillIntervally(permits, request.window()))
+                .build();
+    }
+
+    /** Includes the rate, since a stored bucket keeps the one it was created with. A key may be a credential. */
+    private static String id(PermitRequest request) {
+        String key = request.key().isEmpty()
+                ? ""
+                : ":" + UUID.nameUUIDFromBytes(request.key().getBytes(StandardCharsets.UTF_8));
+        return "reknit:" + request.name() + ":" + request.permits() + "/" + request.window() + ":" + request.type()
+                + key;
+    }
+
+    void shutdown() {
+        threads.shutdown();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.reknit.runtime;
+
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Redaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the {@link RateLimitStore} of an environment, and tracks its outages. During an outage, one call per second
+ * tries the store, and the others do not wait for it. Thread-safe.
+ *
+ * @apiNote SPI, for authors of extensions.
+ */
+public final class RateLimitStores {
+    /** The time between attempts to reach a store that is down. */
+    public static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+    private final Environment environment;
+    private final List<RateLimitStore> installed = new ArrayList<>();
+    private final AtomicBoolean down = new AtomicBoolean();
+    private final AtomicLong retryAtNanos = new AtomicLong();
+
+    private RateLimitStores(Environment environment) {
+        this.environment = environment;
+    }
+
+    /** Returns the holder of an environment. */
+    public static RateLimitStores of(Environment environment) {
+        return environment.part(RateLimitStores.class, RateLimitStores::new);
+    }
+
+    /** Uses a store until the result is closed. Of several, the latest applies. */
+    public synchronized Environment.Binding install(RateLimitStore store) {
+        installed.add(0, store);
+        down.set(false);
+        return () -> {
+            synchronized (this) {
+                installed.remove(store);
+            }
+        };
+    }
+
+    /**
+     * Requests a permit. The result is empty if the store is down.
+     *
+     * @throws IllegalStateException if no store is installed
+     * @hidden Internal; not part of the API.
+     */
+    public CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(
+            RateLimitStore.PermitRequest request, Site site) {
+        RateLimitStore store = current(site);
+        if (down.get() && !claimRetry()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(store::reserve)
+                .handle((reservation, failure) -> {
+                    record(failure instanceof CompletionException ? failure.getCause() : failure);
+                    return Optional.ofNullable(reservation);
+                });
+    }
+
+    private synchronized RateLimitStore current(Site site) {
+        if (installed.isEmpty()) {
+            throw new IllegalStateException(
+                    "RateLimit.shared = true on " + site
+                            + ": no back end is installed. Add reknit-bucket4j and call Bucket4jRateLimits.install at startup, or set shared = false");
+        }
+        return installed.get(0);
+    }
+
+    private boolean claimRetry() {
+        long now = environment.clock().nanoTime();
+        long due = retryAtNanos.get();
+        return now - due >= 0 && retryAtNanos.compareAndSet(due, now + RETRY_INTERVAL.toNanos());
+    }
+
+    private void record(@Nullable Throwable failure) {
+        if (failure != null) {
+            retryAtNanos.set(environment.clock().nanoTime() + RETRY_INTERVAL.toNanos());
+            if (!down.getAndSet(true)) {
+                environment.publish(RuntimeCode.RATE_LIMIT_STORE_DOWN.with(Redaction.of(failure.toString())));
+            }
+        } else if (down.compareAndSet(true, false)) {
+            environment.publish(RuntimeCode.RATE_LIMIT_STORE_RECOVERED.with());
+        }
+    }
+}

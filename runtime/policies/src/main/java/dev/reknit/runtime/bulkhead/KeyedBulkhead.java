@@ -1,0 +1,114 @@
+package dev.reknit.runtime.bulkhead;
+
+import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.Detour;
+import dev.reknit.runtime.Layer;
+import dev.reknit.runtime.Run;
+import dev.reknit.runtime.scope.CallScope;
+import dev.reknit.runtime.scope.Keys;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Applies a bulkhead to each key or object, and keeps the key pinned while an attempt waits or runs. */
+final class KeyedBulkhead implements Admission {
+    private final BulkheadPolicy policy;
+    private final CallScope scope;
+    private final KeyedPermits keys;
+
+    KeyedBulkhead(BulkheadPolicy policy, CallScope scope, KeyedPermits keys) {
+        this.policy = policy;
+        this.scope = scope;
+        this.keys = keys;
+    }
+
+    @Override
+    public long enter(@Nullable Object self, @Nullable Object key) {
+        Object id = scope.key(self, key);
+        // A key that the method modifies would not find its permit again; a layer remembers the compartment instead.
+        if (Keys.isImmutable(id)) {
+            KeyedPermits.Compartment compartment = keys.pin(id);
+            int cell = compartment.permits().take();
+            if (cell != StripedPermits.NONE) {
+                return compartment.permits().ticket(cell);
+            }
+            compartment.unpin();
+        }
+        throw Detour.TAKEN;
+    }
+
+    @Override
+    public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
+        KeyedPermits.Compartment compartment = keys.pinned(scope.key(self, key));
+        compartment.permits().release(ticket, false);
+        compartment.unpin();
+        return true;
+    }
+
+    Layer around(Run run, long ticket) {
+        return new PinningLayer(run, ticket);
+    }
+
+    private record Pinned(KeyedPermits.Compartment compartment, BulkheadLayer layer) {}
+
+    private final class PinningLayer implements Layer {
+        private final Run run;
+        private @Nullable Pinned attempt;
+
+        PinningLayer(Run run, long ticket) {
+            this.run = run;
+            if (ticket != NOT_ENTERED && ticket != LEFT && ticket != QUIET) {
+                attempt = begin(keys.pinned(scope.key(run.self(), run.key())), ticket);
+            }
+        }
+
+        private Pinned begin(KeyedPermits.Compartment compartment, long ticket) {
+            return new Pinned(compartment, new BulkheadLayer(policy, compartment.permits(), run, ticket));
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> before() {
+            Pinned next = begin(keys.pin(scope.key(run.self(), run.key())), NOT_ENTERED);
+            try {
+                CompletionStage<?> queued = next.layer.before();
+                attempt = next;
+                return queued;
+            } catch (Throwable rejection) {
+                next.compartment.unpin();
+                throw rejection;
+            }
+        }
+
+        @Override
+        public long after() {
+            if (attempt != null) {
+                attempt.layer.after();
+                attempt.compartment.unpin();
+                attempt = null;
+            }
+            return PASS;
+        }
+
+        @Override
+        public @Nullable Runnable abandoned() {
+            Pinned ended = attempt;
+            attempt = null;
+            if (ended == null) {
+                return null;
+            }
+            Runnable release = ended.layer.abandoned();
+            if (release == null) {
+                ended.compartment.unpin();
+                return null;
+            }
+            return () -> {
+                release.run();
+                ended.compartment.unpin();
+            };
+        }
+
+        @Override
+        public boolean holdsPermit() {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package dev.reknit.runtime.ratelimit;
+
+import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Scheduler;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The calls that wait for a permit of one limiter, in the order of arrival. One timer hands out permits as they become
+ * available. Nothing is reserved ahead, so a cancelled call uses no permit, and changed settings apply to waiting calls.
+ *
+ * <p>A call joins only if the calls ahead leave it a permit in time, which bounds the queue. Guarded by the limiter.
+ */
+final class PermitQueue {
+    private final RateLimiter limiter;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final Map<CompletableFuture<Long>, Long> deadlines = new LinkedHashMap<>();
+    private volatile boolean empty = true;
+    private Cancellable timer = () -> {};
+    private long nextPermitNanos;
+
+    /** No deadline is earlier. */
+    private long earliestNanos;
+
+    PermitQueue(RateLimiter limiter, Clock clock, Scheduler scheduler) {
+        this.limiter = limiter;
+        this.clock = clock;
+        this.scheduler = scheduler;
+    }
+
+    boolean isEmpty() {
+        return empty;
+    }
+
+    /**
+     * Completes a request, now or later, with {@link Limit#TAKEN}, or with the time after which to call again.
+     *
+     * @param request has no dependents yet, which would run under the lock; cancel it to leave the queue
+     */
+    void add(CompletableFuture<Long> request, long maxWaitNanos) {
+        long now = clock.nanoTime();
+        long wait = empty
+                ? limiter.poll()
+                : Math.max(1, nextPermitNanos - now + limiter.settings().backlogNanos(deadlines.size()));
+        if (wait == Limit.TAKEN || wait > maxWaitNanos) {
+            if (wait != Limit.TAKEN) {
+                limiter.count(false);
+            }
+            request.complete(wait);
+            return;
+        }
+        long deadline = now + maxWaitNanos;
+        if (empty || deadline - earliestNanos < 0) {
+            earliestNanos = deadline;
+        }
+        if (empty) {
+            wakeAfter(wait, now);
+        }
+        deadlines.put(request, deadline);
+        empty = false;
+        var unused = request.whenComplete((outcome, cancelled) -> withdraw(request));
+    }
+
+    /** Hands out the available permits, and rejects the calls for which the next one comes too late. */
+    void drain() {
+        synchronized (limiter) {
+            timer.cancel();
+            while (!empty) {
+                long now = clock.nanoTime();
+                long wait = limiter.poll();
+                if (wait != Limit.TAKEN) {
+                    wakeAfter(wait, now);
+                    if (earliestNanos - nextPermitNanos < 0) {
+                        expire(wait);
+                    }
+                    return;
+                }
+                finish(deadlines.keySet().iterator().next(), Limit.TAKEN);
+            }
+        }
+    }
+
+    private void wakeAfter(long wait, long now) {
+        nextPermitNanos = now + wait;
+        timer = scheduler.schedule(wait, this::drain);
+    }
+
+    private void expire(long wait) {
+        earliestNanos = nextPermitNanos + RateLimitNumbers.LONGEST_NANOS;
+        new LinkedHashMap<>(deadlines).forEach((request, deadline) -> {
+            if (deadline - nextPermitNanos < 0) {
+                limiter.count(false);
+                finish(request, wait);
+            } else if (deadline - earliestNanos < 0) {
+                earliestNanos = deadline;
+            }
+        });
+    }
+
+    /** Completes a request in a task of its own, because that runs the body of an asynchronous method. */
+    private void finish(CompletableFuture<Long> request, long outcome) {
+        withdraw(request);
+        scheduler.schedule(0, () -> request.complete(outcome));
+    }
+
+    private void withdraw(CompletableFuture<Long> request) {
+        synchronized (limiter) {
+            if (deadlines.remove(request) != null && deadlines.isEmpty()) {
+                empty = true;
+                timer.cancel();
+            }
+        }
+    }
+}

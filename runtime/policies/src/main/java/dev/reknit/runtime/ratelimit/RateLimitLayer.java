@@ -1,0 +1,133 @@
+package dev.reknit.runtime.ratelimit;
+
+import dev.reknit.OnOutage;
+import dev.reknit.runtime.Layer;
+import dev.reknit.runtime.RateLimitStore;
+import dev.reknit.runtime.RateLimitStores;
+import dev.reknit.runtime.Run;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Gets a permit for each attempt of one call, and waits for it on the caller's thread or as a stage. */
+final class RateLimitLayer implements Layer {
+    private final RateLimitPolicy policy;
+    private final Run run;
+
+    /** Completed when the attempt stops waiting, which cancels its request. */
+    private CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
+
+    RateLimitLayer(RateLimitPolicy policy, Run run) {
+        this.policy = policy;
+        this.run = run;
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> before() throws ExecutionException {
+        long waitLimit = policy.waitLimitNanos();
+        if (run.method().asynchronous()) {
+            return staged(waitLimit);
+        }
+        try {
+            policy.conclude(await(
+                    policy.isShared()
+                            ? permit(policy.reserve(run, waitLimit).get(), waitLimit)
+                            : policy.request(run, waitLimit)));
+            return null;
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            policy.state().count(false);
+            throw policy.rejection(
+                    "the thread was interrupted while it waited for a permit",
+                    policy.state().settings().permitNanos(),
+                    "");
+        }
+    }
+
+    private @Nullable CompletionStage<?> staged(long waitLimit) {
+        CompletableFuture<Boolean> signal = abandoned;
+        if (policy.isShared()) {
+            // The body must not run on one of the store's few threads.
+            Executor own = task -> run.environment().scheduler().schedule(0, task);
+            return policy.reserve(run, waitLimit)
+                    .thenComposeAsync(answer -> admission(permit(answer, waitLimit), signal), own);
+        }
+        CompletableFuture<Long> request = policy.request(run, waitLimit);
+        if (!request.isDone()) {
+            return admission(request, signal);
+        }
+        policy.conclude(request.join());
+        return null;
+    }
+
+    private CompletableFuture<Void> admission(CompletableFuture<Long> request, CompletableFuture<Boolean> signal) {
+        var unused = signal.thenRun(() -> request.cancel(false));
+        return request.thenAccept(policy::conclude);
+    }
+
+    /** Turns the answer of the back end into the outcome of a request. */
+    private CompletableFuture<Long> permit(Optional<RateLimitStore.Reservation> answer, long waitLimit) {
+        if (answer.isEmpty()) {
+            return duringOutage(waitLimit);
+        }
+        long delay = answer.get().delay().toNanos();
+        boolean granted = answer.get().granted();
+        policy.state().count(granted);
+        if (!granted || delay <= 0) {
+            return CompletableFuture.completedFuture(granted ? Limit.TAKEN : Math.max(1, delay));
+        }
+        CompletableFuture<Long> due = new CompletableFuture<>();
+        Cancellable timer = run.environment().scheduler().schedule(delay, () -> due.complete(Limit.TAKEN));
+        var unused = due.exceptionally(cancelled -> {
+            timer.cancel();
+            return delay;
+        });
+        return due;
+    }
+
+    private CompletableFuture<Long> duringOutage(long waitLimit) {
+        if (policy.onOutage() == OnOutage.LOCAL) {
+            return policy.request(run, waitLimit);
+        }
+        policy.state().count(policy.onOutage() == OnOutage.ALLOW);
+        if (policy.onOutage() == OnOutage.REJECT) {
+            throw policy.rejection(
+                    "the back end of the shared limit is down",
+                    RateLimitStores.RETRY_INTERVAL.toNanos(),
+                    ", or change onOutage");
+        }
+        return CompletableFuture.completedFuture(Limit.TAKEN);
+    }
+
+    /** Parks through the clock, so that virtual time advances. */
+    private long await(CompletableFuture<Long> request) throws InterruptedException {
+        if (!request.isDone()) {
+            Thread thread = Thread.currentThread();
+            var unused = request.thenRun(() -> LockSupport.unpark(thread));
+        }
+        while (!request.isDone()) {
+            if (Thread.currentThread().isInterrupted() && request.cancel(false)) {
+                throw new InterruptedException();
+            }
+            run.environment().clock().park(policy.state().settings().windowNanos());
+        }
+        return request.join();
+    }
+
+    @Override
+    public long after() {
+        return PASS;
+    }
+
+    @Override
+    public @Nullable Runnable abandoned() {
+        abandoned.complete(true);
+        abandoned = new CompletableFuture<>();
+        return null;
+    }
+}

@@ -1,0 +1,84 @@
+package dev.reknit.runtime.scope;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a limit for each key. Only idle state is dropped, which a new one replaces without any difference, so
+ * many keys never reset the limit of another. A cache that evicts by size or age could not promise that.
+ *
+ * <p>A lookup is one read of a concurrent map. Adding a key takes this object's lock, and sweeps whenever the map has
+ * doubled: amortized O(1), with no timer or thread. The map holds at most twice the keys that were in use at the last
+ * sweep, or {@value #MIN_SWEEP}. Thread-safe.
+ *
+ * @param <S> the state of one key
+ */
+public abstract class KeyedStates<S> {
+    private static final int MIN_SWEEP = 1024;
+
+    private volatile ConcurrentHashMap<Object, S> states = new ConcurrentHashMap<>();
+
+    /** Beside the map, because a key that the application has modified can no longer be found or removed there. */
+    private List<Entry<S>> entries = new ArrayList<>();
+
+    private int sweepAt = MIN_SWEEP;
+
+    private record Entry<S>(Object key, int hash, S state) {}
+
+    /** Creates the state of a new key. Called with this object's lock. */
+    protected abstract S create();
+
+    /**
+     * Takes a state out of use if it is idle. A thread that has just looked it up must be able to notice, and then call
+     * {@link #add}. Called with this object's lock.
+     */
+    protected abstract boolean retire(S state);
+
+    /** Returns the state of a key, which may be retired, or null. */
+    protected final @Nullable S find(Object key) {
+        return states.get(key);
+    }
+
+    /** Returns the current state of a key, and creates it if there is none. */
+    protected final synchronized S add(Object key) {
+        S state = states.get(key);
+        if (state == null) {
+            if (entries.size() >= sweepAt) {
+                sweep();
+            }
+            state = create();
+            entries.add(new Entry<>(key, key.hashCode(), state));
+            states.put(key, state);
+        }
+        return state;
+    }
+
+    /** Drops all idle states. */
+    protected final synchronized void sweep() {
+        List<Entry<S>> kept = new ArrayList<>();
+        ConcurrentHashMap<Object, S> next = new ConcurrentHashMap<>();
+        for (Entry<S> each : entries) {
+            if (!retire(each.state)) {
+                kept.add(each);
+                if (each.key.hashCode() == each.hash) {
+                    next.put(each.key, each.state);
+                }
+            }
+        }
+        entries = kept;
+        states = next;
+        sweepAt = Math.max(MIN_SWEEP, 2 * kept.size());
+    }
+
+    /** Returns the number of keys that have a state. */
+    public final synchronized int size() {
+        return entries.size();
+    }
+
+    /** Returns a snapshot of the states. */
+    protected final synchronized List<S> all() {
+        return entries.stream().map(Entry::state).toList();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.reknit.weaver.select;
+
+import dev.reknit.Key;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Opcodes;
+
+/** Finds {@link Key} parameters that no policy of their method uses. */
+final class UnusedKeys {
+    private static final Set<PolicyAnnotation> SCOPED = Set.of(
+            PolicyAnnotation.CIRCUIT_BREAKER,
+            PolicyAnnotation.RATE_LIMIT,
+            PolicyAnnotation.BULKHEAD,
+            PolicyAnnotation.LOCKED);
+
+    private UnusedKeys() {}
+
+    static List<Problem> warnings(ClassPlan plan, Configured configured, ClassIndex index) {
+        Problems problems = new Problems();
+        ClassModel type = plan.type();
+        for (MethodModel method : type.methods()) {
+            if (!method.keys().isEmpty()
+                    && !method.isInitializer()
+                    && !method.has(Opcodes.ACC_SYNTHETIC)
+                    && !method.has(Opcodes.ACC_ABSTRACT)
+                    && isUnused(plan, method, configured, index)) {
+                AnnotationValues key = new AnnotationValues(Key.class, new AnnotationModel(Marks.KEY, Map.of()));
+                problems.warning(
+                        WeaveCode.ATTRIBUTE_INEFFECTIVE,
+                        new Subject(type, method, null, key, index),
+                        "is used by no policy, so calls with different keys share their limits and locks; write scope = KEY in @RateLimit, @Bulkhead, @CircuitBreaker or @Locked, or remove @Key");
+            }
+        }
+        return problems.all();
+    }
+
+    private static boolean isUnused(ClassPlan plan, MethodModel method, Configured configured, ClassIndex index) {
+        ClassModel type = plan.type();
+        List<Applied> scoped = plan.methods().stream()
+                .filter(each -> each.method() == method)
+                .flatMap(each -> each.applied().stream())
+                .filter(each -> SCOPED.contains(each.guard()))
+                .toList();
+        if (scoped.isEmpty()) {
+            // A pool routes by the key of an interface method, which implementations may repeat.
+            boolean mayBePooled = type.isInterface() || !type.interfaces().isEmpty();
+            return !mayBePooled
+                    && plan.problems().stream().noneMatch(each -> each.severity() == Problem.Severity.ERROR);
+        }
+        return scoped.stream()
+                .noneMatch(each -> each.values().constant("scope").equals("KEY")
+                        || configured.values(type, method, each, index).containsKey("scope"));
+    }
+}
