@@ -658,6 +658,7 @@
             </properties>
             <modules>
                 <module>scenarios/spring-boot</module>
+                <module>scenarios/spring-boot-3</module>
                 <module>stress</module>
             </modules>
         </profile>

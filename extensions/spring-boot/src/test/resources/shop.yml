@@ -1,8 +1,8 @@
 server: { port: 0, address: 127.0.0.1 }
-spring: { main: { banner-mode: off, cloud-platform: none }, cloud: { openfeign: { circuitbreaker: { enabled: true } } } }
+spring: { main: { banner-mode: off, cloud-platform: none }, cloud: { gateway.server.webflux.enabled: false, openfeign: { circuitbreaker: { enabled: true } } } }
 shop: { retries: 4 }
 reknit:
-  defaults:
+  overrides:
     retry: { max-retries: "${shop.retries}", delay: 0ms, jitter: 0 }
   methods:
     "[dev.reknit.spring.ShopTest$Prices/fetch]":

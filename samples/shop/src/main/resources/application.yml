@@ -1,5 +1,5 @@
 reknit:
-  defaults:
+  overrides:
     retry: { max-retries: 2, delay: 50ms, jitter: 25ms }
     timeout: { value: 1s }
   methods:

@@ -18,7 +18,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Guards what a framework makes of an interface, such as an HTTP client or a repository: it has no code that could be
+ * Guards generated implementations of interfaces, such as HTTP clients and repositories, which have no code to be
  * woven. Methods belong to the application's interface, also those that it inherits, such as {@code save}.
  */
 final class ClientGuards implements BeanPostProcessor {
@@ -32,8 +32,7 @@ final class ClientGuards implements BeanPostProcessor {
         if (guards.isEmpty()) {
             return bean;
         }
-        GuardedInvocation guarded =
-                new GuardedInvocation(call -> guards.get(call.getMethod()), ProxyMethodInvocation::getProxy);
+        GuardedInvocation guarded = new GuardedInvocation(guards);
         MethodInterceptor defaults = ClientGuards::callDefault;
         if (!(bean instanceof Advised proxy) || proxy.isFrozen()) {
             ProxyFactory factory = new ProxyFactory(bean);
@@ -72,7 +71,7 @@ final class ClientGuards implements BeanPostProcessor {
         Class<?> target = AopProxyUtils.ultimateTargetClass(bean);
         for (Class<?> client : bean.getClass().getInterfaces()) {
             boolean hasCode = client.isAssignableFrom(target) && !target.isInterface() && !Proxy.isProxyClass(target);
-            if (hasCode || client.getName().startsWith("org.springframework.")) {
+            if (hasCode || !WeavingCheck.isOfApplication(client)) {
                 continue;
             }
             for (Method each : client.getMethods()) {

@@ -1,23 +1,66 @@
 package dev.reknit.spring;
 
-import static dev.reknit.runtime.Guard.policy;
-
+import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.RateLimit;
+import dev.reknit.Retry;
+import dev.reknit.Timeout;
+import dev.reknit.TimeoutMode;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.config.Configuration;
+import java.lang.annotation.Annotation;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** The guards behind the circuit breakers of Spring Cloud. The blocking and the reactive one of an id share a state. */
+/**
+ * The guards behind Spring Cloud's circuit breakers: a breaker, and each further policy that is configured for the id.
+ * The blocking and the reactive breaker of an id share their state.
+ */
 final class CloudGuards {
+    private static final List<Class<? extends Annotation>> POLICIES =
+            List.of(CircuitBreaker.class, Timeout.class, Retry.class, Bulkhead.class, RateLimit.class);
+    private static final Map<String, Guard> GUARDS = new ConcurrentHashMap<>();
+
     private CloudGuards() {}
 
     static Guard of(String id) {
-        return Guard.of(CloudGuards.class, id, policy(CircuitBreaker.class));
+        return GUARDS.computeIfAbsent(id, CloudGuards::create);
     }
 
-    /** What keys call the guard of an id, which may be made long after they are checked. */
+    /** Applies changed settings, which may add or remove a policy. The state of the others is kept. */
+    static void reconfigure() {
+        GUARDS.clear();
+    }
+
+    private static Guard create(String id) {
+        List<PolicySettings<?>> policies = new ArrayList<>();
+        for (Class<? extends Annotation> each : POLICIES) {
+            String prefix = place(id) + "/" + each.getSimpleName() + "/";
+            if (each == CircuitBreaker.class
+                    || !Environment.system()
+                            .configuration()
+                            .named(prefix, RuntimeKeys.attributes(each), null)
+                            .isEmpty()) {
+                // An interrupt does not end the socket read of a blocking client.
+                policies.add(
+                        each == Timeout.class
+                                ? Guard.policy(Timeout.class).with(Timeout::mode, TimeoutMode.ABANDON)
+                                : Guard.policy(each));
+            }
+        }
+        return Guard.of(CloudGuards.class, id, policies.toArray(PolicySettings<?>[]::new));
+    }
+
+    /** Returns the prefix of an id's keys, and declares its guard, which is created after they are validated. */
     static String place(String id) {
-        Configuration.addGuard(CloudGuards.class, id, List.of(CircuitBreaker.class.getSimpleName()));
+        Configuration.addGuard(
+                CloudGuards.class,
+                id,
+                POLICIES.stream().map(Class::getSimpleName).toList());
         return CloudGuards.class.getName() + "/" + id;
     }
 }

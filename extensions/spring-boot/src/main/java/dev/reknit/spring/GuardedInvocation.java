@@ -5,50 +5,31 @@ import dev.reknit.runtime.MethodGuard;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
-import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.List;
+import java.util.Map;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.Advisor;
 import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.StaticMethodMatcherPointcut;
 
-/** Makes the attempts of a method, each through all that the proxy does after this. */
+/** Applies the policies of an interface's methods; each attempt passes the advice that implements the interface. */
 final class GuardedInvocation implements MethodInterceptor {
-    private final Function<MethodInvocation, @Nullable MethodGuard> guards;
-    private final Function<ProxyMethodInvocation, @Nullable Object> self;
+    private final Map<Method, MethodGuard> guards;
 
-    /**
-     * Creates the advice.
-     *
-     * @param guards gives null for a call that has no policies
-     * @param self gives the object that fallback methods are called on
-     */
-    GuardedInvocation(
-            Function<MethodInvocation, @Nullable MethodGuard> guards,
-            Function<ProxyMethodInvocation, @Nullable Object> self) {
+    GuardedInvocation(Map<Method, MethodGuard> guards) {
         this.guards = guards;
-        this.self = self;
     }
 
     @Override
-    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-        MethodGuard guard = guards.apply(invocation);
-        ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
-        return guard == null ? call.proceed() : guard.call(new Call(call, self.apply(call)));
-    }
-
-    static Advisor advisor(Predicate<Method> meant, MethodInterceptor advice) {
-        return new DefaultPointcutAdvisor(
-                new StaticMethodMatcherPointcut() {
-                    @Override
-                    public boolean matches(Method method, Class<?> target) {
-                        return meant.test(method);
-                    }
-                },
-                advice);
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        MethodGuard guard = guards.get(call.getMethod());
+        return guard == null
+                ? call.proceed()
+                : AdviceChain.split(
+                        call,
+                        AdviceChain.after(this, call),
+                        0,
+                        advice -> checked -> guard.call(new Call(checked, advice)));
     }
 
     static MethodGuard guard(Class<?> owner, Method method) {
@@ -72,12 +53,15 @@ final class GuardedInvocation implements MethodInterceptor {
         }
     }
 
-    /** Attempts may run at the same time, so each has the rest of the way for itself. */
-    private record Call(
-            ProxyMethodInvocation invocation, @Nullable Object self) implements MethodGuard.Call {
+    private record Call(MethodInvocation invocation, List<Object> advice) implements MethodGuard.Call {
+        @Override
+        public Object self() {
+            return ((ProxyMethodInvocation) invocation).getProxy();
+        }
+
         @Override
         public @Nullable Object make() throws Throwable {
-            return invocation.invocableClone().proceed();
+            return AdviceChain.run(invocation, advice);
         }
 
         @Override

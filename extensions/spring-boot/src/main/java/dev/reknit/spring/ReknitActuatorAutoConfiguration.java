@@ -2,11 +2,13 @@ package dev.reknit.spring;
 
 import java.util.List;
 import java.util.function.Predicate;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.Show;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
@@ -17,7 +19,7 @@ import org.springframework.core.env.Environment;
 /** Endpoints and health, if the application has Spring Boot's actuator. */
 @AutoConfiguration(after = ReknitAutoConfiguration.class)
 public class ReknitActuatorAutoConfiguration {
-    /** What the endpoints show and do. */
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
     static class Endpoints {
@@ -51,7 +53,18 @@ public class ReknitActuatorAutoConfiguration {
         }
     }
 
-    /** What {@code /actuator/health} says. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = Boot3HealthIndicator.TYPE)
+    @ConditionalOnExpression(
+            "'${management.health.reknit.enabled:${management.health.defaults.enabled:true}}' != 'false'")
+    static class HealthOnBoot3 {
+        @Bean
+        static Boot3HealthIndicator reknitHealthIndicator(ObjectProvider<ReknitProperties> properties) {
+            return new Boot3HealthIndicator(
+                    () -> properties.getObject().health().breakers());
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(
             name = "org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator")

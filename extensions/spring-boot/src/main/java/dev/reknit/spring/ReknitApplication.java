@@ -3,10 +3,12 @@ package dev.reknit.spring;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.internal.ExitHook;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -18,11 +20,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * What an application context gives the runtime while it lives: its settings, and its beans as handlers of fallbacks.
- * It begins before any bean is made, since a durable one needs its store then.
+ * Supplies the runtime with a context's settings, and with its beans as fallback handlers. It begins before the first
+ * bean is created, because a durable bean needs its store then, and is destroyed after the last one.
  *
- * <p>The runtime is one for the process. Of several contexts, the one that started last counts; when that is closed, the
- * one before it. Spring's tests start a cached context again when they return to it.
+ * <p>A process has one runtime. Of several contexts, the one that was activated last applies.
  *
  * @hidden Internal; not part of the API.
  */
@@ -36,13 +37,17 @@ public final class ReknitApplication
 
     private static final String CHANGED = "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
 
-    /** The one that counts is the last. Guards itself, and the settings and tests of each. */
+    /** The last one applies. Also the lock for the settings and tests of each. */
     private static final Deque<ReknitApplication> ALIVE = new ArrayDeque<>();
 
     private final ConfigurableApplicationContext context;
     private final List<Environment> tests = new ArrayList<>();
     private List<Setting> settings = List.of();
     private volatile boolean running;
+    private @Nullable TestStores testStores;
+
+    /** Null for an auxiliary context, such as Spring Cloud's bootstrap context. */
+    private @Nullable ContextLifecycle lifecycle;
 
     ReknitApplication(ConfigurableApplicationContext context) {
         this.context = context;
@@ -50,13 +55,24 @@ public final class ReknitApplication
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        testStores = beans.containsBean(TestStores.BEAN) ? beans.getBean(TestStores.BEAN, TestStores.class) : null;
+        if (testStores != null || beans.containsBeanDefinition(WeavingCheck.BEAN)) {
+            lifecycle = new ContextLifecycle(context, testStores, this::activate);
+        }
         takeOver(read());
     }
 
     /** Beans may have added properties by now. */
     @Override
     public void afterSingletonsInstantiated() {
-        takeOver(checked());
+        List<Setting> checked = checked();
+        takeOver(checked);
+        // A test slice has only some of the beans, and perhaps no data source.
+        if (context.containsBeanDefinition(WeavingCheck.BEAN)) {
+            ConfiguredNames names = new ConfiguredNames(checked, context);
+            names.startStores();
+            names.reportUnusedConfigurations();
+        }
     }
 
     private List<Setting> checked() {
@@ -66,13 +82,18 @@ public final class ReknitApplication
     }
 
     private List<Setting> read() {
-        return SpringSettings.read(context.getEnvironment(), context.getClassLoader());
+        List<Setting> read = SpringSettings.read(context);
+        return testStores == null ? read : testStores.withLocks(read, context.getClassLoader());
     }
 
     private void takeOver(List<Setting> next) {
         synchronized (ALIVE) {
-            Environment.system().configuration().supply(next, context.getClassLoader());
-            tests.forEach(each -> each.configuration().supply(next, context.getClassLoader()));
+            Environment.system().configuration().supply(next, context.getClassLoader(), RuntimeKeys::canonical);
+            tests.forEach(each -> each.configuration().supply(next, context.getClassLoader(), RuntimeKeys::canonical));
+            if (lifecycle != null) {
+                lifecycle.activate();
+            }
+            CloudGuards.reconfigure();
             BeanFactory beans = context.getBeanFactory();
             Environment.instancesFrom(type -> beans.getBeanProvider(type).getIfUnique());
             settings = next;
@@ -111,10 +132,17 @@ public final class ReknitApplication
 
     @Override
     public void start() {
-        synchronized (ALIVE) {
-            takeOver(settings);
-        }
+        activate();
         running = true;
+    }
+
+    /** Makes the settings and stores of this context the current ones. */
+    void activate() {
+        synchronized (ALIVE) {
+            if (ALIVE.peekLast() != this) {
+                takeOver(settings);
+            }
+        }
     }
 
     @Override
@@ -133,20 +161,15 @@ public final class ReknitApplication
         return Integer.MIN_VALUE;
     }
 
-    /** Whether no other application lives in the process; Spring Cloud's bootstrap context is a part of this one. */
-    boolean isAlone() {
-        synchronized (ALIVE) {
-            return ALIVE.stream().allMatch(each -> each == this || !each.context.containsLocalBean(StoreClosing.BEAN));
-        }
-    }
-
     @Override
     public void destroy() {
+        if (lifecycle != null) {
+            lifecycle.closed();
+        }
         synchronized (ALIVE) {
-            boolean counted = ALIVE.peekLast() == this;
             ALIVE.remove(this);
-            if (!counted || isProcessEnding()) {
-                return;
+            if (ExitHook.isExiting()) {
+                return; // Other shutdown hooks keep the settings.
             }
             ReknitApplication before = ALIVE.peekLast();
             if (before != null) {
@@ -155,16 +178,6 @@ public final class ReknitApplication
                 Environment.instancesFrom(type -> null);
                 Environment.system().configuration().supply(List.of(), null);
             }
-        }
-    }
-
-    /** Then all stays as it is, for the other shutdown hooks. */
-    static boolean isProcessEnding() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(new Thread(() -> {}));
-            return false;
-        } catch (IllegalStateException ending) {
-            return true;
         }
     }
 }

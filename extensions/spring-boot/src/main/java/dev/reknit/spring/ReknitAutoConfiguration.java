@@ -2,6 +2,8 @@ package dev.reknit.spring;
 
 import dev.reknit.spring.ReknitProperties.Transactions;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -10,11 +12,12 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /**
- * What each application gets. Metrics, traces, health and endpoints have configurations of their
- * own, since they need further libraries.
+ * Configures settings, the lifecycle, and the guarding of clients, transactions and {@code @Async} methods. Features
+ * that need further libraries have their own auto-configurations.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(ReknitProperties.class)
@@ -25,25 +28,31 @@ public class ReknitAutoConfiguration {
         return new ReknitApplication(context);
     }
 
-    @Bean(StoreClosing.BEAN)
-    static StoreClosing reknitStoreClosing(ConfigurableListableBeanFactory beans, ReknitApplication application) {
-        return new StoreClosing(beans, application);
-    }
-
-    @Bean
+    @Bean(WeavingCheck.BEAN)
     static WeavingCheck reknitWeavingCheck(ListableBeanFactory beans, ReknitProperties properties) {
         return new WeavingCheck(beans, properties.weaving().check());
     }
 
     @Bean
+    @ConditionalOnMissingBean(name = "reknitClientGuards", search = SearchStrategy.CURRENT)
     static ClientGuards reknitClientGuards() {
         return new ClientGuards();
     }
 
     @Bean
-    static TransactionGuards reknitTransactionGuards(Environment environment) {
-        return new TransactionGuards(Binder.get(environment)
-                .bind("reknit.transactions", Transactions.class)
-                .orElseGet(() -> Transactions.PER_ATTEMPT));
+    @ConditionalOnMissingBean(name = "reknitOtherProxies", search = SearchStrategy.CURRENT)
+    static BeanPostProcessor reknitOtherProxies(PolicyAdvisor advisor) {
+        return advisor.forOtherProxies();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnMissingBean(name = "reknitPolicyAdvisor", search = SearchStrategy.CURRENT)
+    static PolicyAdvisor reknitPolicyAdvisor(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new PolicyAdvisor(
+                beans,
+                Binder.get(environment)
+                        .bind("reknit.transactions", Transactions.class)
+                        .orElseGet(() -> Transactions.PER_ATTEMPT));
     }
 }

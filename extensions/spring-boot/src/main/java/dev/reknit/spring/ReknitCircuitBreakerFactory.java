@@ -9,14 +9,14 @@ import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.ConfigBuilder;
 
 /**
- * Gives Spring Cloud a {@link Guard} for each of its circuit breakers, by default one with {@link CircuitBreaker} alone. {@link #configureDefault} and {@link
- * #configure} take others.
+ * Backs each circuit breaker of Spring Cloud with a {@link Guard}. By default that has a {@link CircuitBreaker}, and
+ * the policies configured under {@code reknit.cloud.<id>}. {@link #configureDefault} and {@link #configure} replace it.
  */
 public final class ReknitCircuitBreakerFactory
         extends CircuitBreakerFactory<Guard, ReknitCircuitBreakerFactory.GuardBuilder> {
-    private Function<String, Guard> byDefault = CloudGuards::of;
+    private @Nullable Function<String, Guard> byDefault;
 
-    /** Makes the guard of an id. */
+    /** Builds the guard of an id. */
     public static final class GuardBuilder implements ConfigBuilder<Guard> {
         private final String id;
         private @Nullable Guard guard;
@@ -25,13 +25,13 @@ public final class ReknitCircuitBreakerFactory
             this.id = id;
         }
 
-        /** Takes a guard with other policies. */
+        /** Replaces the default guard. */
         public GuardBuilder guard(Guard other) {
             guard = other;
             return this;
         }
 
-        /** What calls it. */
+        /** Returns the breaker's id. */
         public String id() {
             return id;
         }
@@ -54,12 +54,15 @@ public final class ReknitCircuitBreakerFactory
 
     @Override
     public org.springframework.cloud.client.circuitbreaker.CircuitBreaker create(String id) {
-        Guard guard = getConfigurations().computeIfAbsent(id, byDefault);
+        Guard custom = byDefault == null
+                ? getConfigurations().get(id)
+                : getConfigurations().computeIfAbsent(id, byDefault);
+        Supplier<Guard> guard = () -> custom != null ? custom : CloudGuards.of(id);
         return new org.springframework.cloud.client.circuitbreaker.CircuitBreaker() {
             @Override
             public <T> T run(Supplier<T> call, Function<Throwable, T> fallback) {
                 try {
-                    return guard.call(call::get);
+                    return guard.get().call(call::get);
                 } catch (Exception failure) { // Feign and Kotlin throw checked ones, too
                     return fallback.apply(failure);
                 }

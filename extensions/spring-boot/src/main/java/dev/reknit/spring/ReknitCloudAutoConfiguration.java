@@ -12,8 +12,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Circuit breakers for Spring Cloud, unless the application has others. They come too late for it to put one around each
- * {@code @HttpExchange} client, which would change what these throw: {@link ReknitHttpServicesAutoConfiguration} is for who wants that.
+ * Provides Spring Cloud's circuit breaker factories, unless the application has others. They are registered too late to
+ * wrap each {@code @HttpExchange} client, which would change its exceptions; see {@link
+ * ReknitHttpServicesAutoConfiguration}.
  */
 @AutoConfiguration(
         beforeName = ReknitCloudAutoConfiguration.FEIGN,

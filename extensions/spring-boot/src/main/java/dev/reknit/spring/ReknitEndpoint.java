@@ -22,8 +22,8 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
- * All that Reknit has in the program. It can be operated if {@code management.endpoint.reknit.access} is {@code
- * unrestricted}. Texts that may tell of hosts and customers are hidden, unless {@code show-values} says otherwise.
+ * Shows the application's policies, pools and stores. Write operations need {@code management.endpoint.reknit.access}
+ * to be {@code unrestricted}. Values that may identify hosts or customers are hidden unless {@code show-values} is set.
  */
 @Endpoint(id = "reknit", defaultAccess = Access.READ_ONLY)
 public final class ReknitEndpoint {
@@ -35,19 +35,19 @@ public final class ReknitEndpoint {
         this.seesAll = seesAll;
     }
 
-    /** Everything. */
+    /** Returns all sections. */
     @ReadOperation
     public Map<String, @Nullable Object> program(SecurityContext security) {
         return Disclosure.of(Environment.current().view(), seesAll.test(security));
     }
 
-    /** One of the parts. */
+    /** Returns one section, or null if it does not exist. */
     @ReadOperation
     public @Nullable Object part(SecurityContext security, @Selector String part) {
         return program(security).get(part);
     }
 
-    /** The circuit breakers of a name. */
+    /** Returns the circuit breakers of a name, or null if there are none. */
     @ReadOperation
     public @Nullable Object breaker(SecurityContext security, @Selector String part, @Selector String name) {
         List<Control> found = part.equals(BREAKERS) ? breakers(name, seesAll.test(security)) : List.of();
@@ -58,7 +58,7 @@ public final class ReknitEndpoint {
      * Operates circuit breakers, or a store.
      *
      * @param state for breakers: {@code FORCED_OPEN}, {@code FORCED_CLOSED}, {@code DISABLED} or {@code RESET}
-     * @param action for a store: {@code checkpoint}, which answers when the checkpoints are safe
+     * @param action for a store: {@code checkpoint}, which returns when the checkpoints are durable
      */
     @WriteOperation
     public Object operate(

@@ -4,7 +4,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Import;
 
-/** Brings the circuit breakers in time for Spring Cloud to put one around each {@code @HttpExchange} client, if that is asked for. */
+/** Registers the circuit breakers early, so that Spring Cloud wraps each {@code @HttpExchange} client. Opt-in. */
 @AutoConfiguration(beforeName = ReknitCloudAutoConfiguration.COMMONS)
 @ConditionalOnProperty("spring.cloud.circuitbreaker.http-services.enabled")
 @Import(ReknitCloudAutoConfiguration.class)

@@ -1,22 +1,27 @@
 package dev.reknit.spring;
 
+import java.util.List;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Has the settings count also where auto-configurations are left out, as in the slices of tests. */
+/** Registers the beans that affect how calls behave, also where auto-configuration is off, as in test slices. */
 final class ReknitInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         if (context.getBeanFactory() instanceof BeanDefinitionRegistry beans
                 && !beans.containsBeanDefinition(ReknitApplication.BEAN)
                 && !AotDetector.useGeneratedArtifacts()) {
-            RootBeanDefinition definition = new RootBeanDefinition(ReknitAutoConfiguration.class);
-            definition.setFactoryMethodName(ReknitApplication.BEAN);
-            definition.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
-            beans.registerBeanDefinition(ReknitApplication.BEAN, definition);
+            for (String each : List.of(
+                    ReknitApplication.BEAN, "reknitClientGuards", "reknitOtherProxies", "reknitPolicyAdvisor")) {
+                RootBeanDefinition definition = new RootBeanDefinition(ReknitAutoConfiguration.class);
+                definition.setFactoryMethodName(each);
+                definition.setRole(RootBeanDefinition.ROLE_INFRASTRUCTURE);
+                definition.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+                beans.registerBeanDefinition(each, definition);
+            }
         }
     }
 }

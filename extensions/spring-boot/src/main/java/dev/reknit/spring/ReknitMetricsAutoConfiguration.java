@@ -16,6 +16,7 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(
         after = ReknitAutoConfiguration.class,
         afterName = {
+            "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration",
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
         })

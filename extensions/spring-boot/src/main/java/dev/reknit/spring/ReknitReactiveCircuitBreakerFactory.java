@@ -4,6 +4,8 @@ import dev.reknit.reactor.Publishers;
 import dev.reknit.runtime.Guard;
 import dev.reknit.spring.ReknitCircuitBreakerFactory.GuardBuilder;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreaker;
 import org.springframework.cloud.client.circuitbreaker.ReactiveCircuitBreakerFactory;
 import reactor.core.publisher.Flux;
@@ -11,7 +13,7 @@ import reactor.core.publisher.Mono;
 
 /** As {@link ReknitCircuitBreakerFactory}, for publishers. */
 public final class ReknitReactiveCircuitBreakerFactory extends ReactiveCircuitBreakerFactory<Guard, GuardBuilder> {
-    private Function<String, Guard> byDefault = CloudGuards::of;
+    private @Nullable Function<String, Guard> byDefault;
 
     @Override
     protected GuardBuilder configBuilder(String id) {
@@ -25,18 +27,22 @@ public final class ReknitReactiveCircuitBreakerFactory extends ReactiveCircuitBr
 
     @Override
     public ReactiveCircuitBreaker create(String id) {
-        return new Guarding(getConfigurations().computeIfAbsent(id, byDefault));
+        Guard custom = byDefault == null
+                ? getConfigurations().get(id)
+                : getConfigurations().computeIfAbsent(id, byDefault);
+        Supplier<Guard> guard = () -> custom != null ? custom : CloudGuards.of(id);
+        return new Guarding(guard);
     }
 
-    private record Guarding(Guard guard) implements ReactiveCircuitBreaker {
+    private record Guarding(Supplier<Guard> guard) implements ReactiveCircuitBreaker {
         @Override
         public <T> Mono<T> run(Mono<T> call, Function<Throwable, Mono<T>> fallback) {
-            return Publishers.guard(guard, call).onErrorResume(fallback);
+            return Publishers.guard(guard.get(), call).onErrorResume(fallback);
         }
 
         @Override
         public <T> Flux<T> run(Flux<T> call, Function<Throwable, Flux<T>> fallback) {
-            return Publishers.guard(guard, call).onErrorResume(fallback);
+            return Publishers.guard(guard.get(), call).onErrorResume(fallback);
         }
     }
 }

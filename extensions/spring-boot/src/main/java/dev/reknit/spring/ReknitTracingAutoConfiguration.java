@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** Traces, if the application has any. A bean here is what ends them; there is none if it has no tracer. */
+/** Sends spans to the application's tracer, if it has one. */
 @AutoConfiguration(after = ReknitAutoConfiguration.class)
 @ConditionalOnProperty(name = "reknit.tracing.enabled", matchIfMissing = true)
 public class ReknitTracingAutoConfiguration {

@@ -4,7 +4,7 @@ import dev.reknit.runtime.config.SettingException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Says what is wrong with a setting: the key, the value, the line, and what may have been meant. */
+/** Reports invalid settings with their key, value and line, and the nearest valid name. */
 final class SettingFailureAnalyzer extends AbstractFailureAnalyzer<SettingException> {
     @Override
     protected FailureAnalysis analyze(Throwable root, SettingException cause) {

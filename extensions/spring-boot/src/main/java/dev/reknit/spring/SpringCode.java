@@ -21,12 +21,36 @@ public enum SpringCode implements Condition {
             "attempts woven by AspectJ share one transaction",
             "class method",
             "put the policies on the caller, or set reknit.transactions = around"),
+    SPRING_ASYNC_NOT_BLOCKING(
+            "weave",
+            WARN,
+            "@Async method woven by AspectJ is guarded as non-blocking",
+            "class method",
+            "put the policies on a blocking method that it calls, or weave with Reknit's plugin or agent"),
     SPRING_CALLER_TRANSACTION_FAILED(
             "retry",
             WARN,
             "attempt failed in the caller's transaction, which no retry or fallback can repair",
             "method",
             "put the policies on the method that begins the transaction, or set propagation = REQUIRES_NEW"),
+    SPRING_NAME_UNUSED(
+            "config",
+            WARN,
+            "no class of the application uses a configured name",
+            "section name origin",
+            "correct the name, or remove its settings"),
+    SPRING_DEFAULTS_DEPRECATED(
+            "config",
+            WARN,
+            "reknit.defaults is deprecated",
+            "origin",
+            "rename it to reknit.configs.default, or to reknit.overrides to keep overriding annotations"),
+    SPRING_VALUE_OVERRIDDEN(
+            "config",
+            WARN,
+            "reknit.defaults overrides a value in an annotation",
+            "method attribute written value origin",
+            "move the setting to reknit.configs.default, or to reknit.overrides if this is intended"),
     SPRING_REFRESH_REJECTED(
             "config", ERROR, "refreshed settings rejected, the previous ones stay in force", "reason", "");
 

@@ -22,10 +22,10 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.util.ClassUtils;
 
 /**
- * Looks for beans whose classes have annotations of Reknit's and were not woven, so that the annotations do nothing. Woven classes have members
- * whose names begin with {@code reknit$}.
+ * Reports annotated beans whose classes are not woven, which shows in the lack of {@code reknit$} members.
  */
 final class WeavingCheck implements SmartInitializingSingleton {
+    static final String BEAN = "reknitWeavingCheck";
     static final String CURE = """
             Add the plugin to pom.xml:
 
@@ -42,8 +42,8 @@ final class WeavingCheck implements SmartInitializingSingleton {
                     </executions>
                 </plugin>
 
-            or start the program with -javaagent:reknit-agent.jar. \
-            reknit.weaving.check = off switches this check off.""".formatted(Objects.requireNonNullElse(
+            or start the application with -javaagent:reknit-agent.jar. \
+            reknit.weaving.check = off disables this check.""".formatted(Objects.requireNonNullElse(
             WeavingCheck.class.getPackage().getImplementationVersion(), "THAT OF THE STARTER"));
 
     private static final String WOVEN = "reknit$";
@@ -76,7 +76,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
         if (unwoven.isEmpty()) {
             return;
         }
-        String found = "These beans have annotations of Reknit that do nothing, since their classes are not woven: "
+        String found = "Reknit's annotations have no effect on these beans, because their classes are not woven: "
                 + String.join(", ", unwoven) + ".";
         if (check == Check.FAIL) {
             throw new NotWovenException(found);
@@ -110,7 +110,9 @@ final class WeavingCheck implements SmartInitializingSingleton {
     }
 
     static boolean isOfApplication(Class<?> type) {
-        return type.getClassLoader() != null && !type.getName().startsWith("org.springframework.");
+        return type.getClassLoader() != null
+                && (!type.getName().startsWith("org.springframework.")
+                        || type.getName().startsWith("org.springframework.samples."));
     }
 
     static boolean isByAspectJ(Class<?> type) {

@@ -32,18 +32,24 @@ class MetadataTest {
     @Test
     void completion_hasEachAttributeOfEachPolicy() throws IOException {
         add("reknit.enabled", Boolean.class.getName(), "Whether policies act at all.", true);
-        add("reknit.defaults.order", String.class.getName(), "All policies, outermost first.", null);
-        Environment.system().configuration().policies().all().forEach((name, annotation) -> {
-            String policy = "reknit.defaults." + SpringSettings.kebab(name) + ".";
-            add(policy + "enabled", Boolean.class.getName(), "Whether @" + name + " acts.", true);
-            Arrays.stream(annotation.getDeclaredMethods())
-                    .sorted(Comparator.comparing(Method::getName))
-                    .forEach(each -> add(
-                            policy + SpringSettings.kebab(each.getName()),
-                            type(each),
-                            "@" + name + "." + each.getName() + " of all methods that have the annotation.",
-                            value(each)));
-        });
+        add("reknit.overrides.order", String.class.getName(), "All policies, outermost first.", null);
+        addPolicies("reknit.configs.default.", " where the annotation leaves it out.");
+        addPolicies("reknit.overrides.", " of all methods, even where the annotation states it.");
+        add("reknit.defaults", MAP, "The former name of reknit.overrides.", null);
+        properties.get(properties.size() - 1).put("deprecation", Map.of("replacement", "reknit.overrides"));
+        add("reknit.configs", MAP, "Named configurations, which @Configured selects.", null);
+        add("reknit.web.rejections", Boolean.class.getName(), "Whether unhandled rejections become 429 and 503.", true);
+        add(
+                "reknit.jdbc.atomic",
+                Boolean.class.getName(),
+                "Whether rows of the primary DataSource commit together with durable objects.",
+                false);
+        add("reknit.jdbc.create-tables", Boolean.class.getName(), "Whether Reknit creates its tables.", true);
+        add(
+                "reknit.locks.data-source",
+                String.class.getName(),
+                "The DataSource bean for locks; the primary one by default.",
+                null);
         add(
                 "reknit.methods",
                 MAP,
@@ -63,7 +69,7 @@ class MetadataTest {
         add(
                 "reknit.weaving.check",
                 ReknitProperties.Check.class.getName(),
-                "What is done about beans with annotations that nobody wove.",
+                "How to handle annotated beans that are not woven.",
                 "warn");
         add(
                 "reknit.transactions",
@@ -84,14 +90,14 @@ class MetadataTest {
         add("reknit.tracing.spans", Tracing.Spans.class.getName(), "Which calls have spans.", "retried");
         for (String each : Stores.words(null)) {
             add(
-                    "reknit.stores.default." + SpringSettings.kebab(each),
+                    "reknit.stores.default." + RuntimeKeys.kebab(each),
                     String.class.getName(),
                     "Of the default store.",
                     null);
         }
         add("reknit.stores.default.backup.to", String.class.getName(), "Where its backups are kept.", null);
         add("reknit.stores.default.ship.to", String.class.getName(), "The place that it is shipped to.", null);
-        add("management.health.reknit.enabled", Boolean.class.getName(), "Whether health tells of Reknit.", true);
+        add("management.health.reknit.enabled", Boolean.class.getName(), "Whether health includes Reknit.", true);
         for (String each : List.of("management.endpoint.reknit.", "management.endpoint.reknitevents.")) {
             add(each + "access", Access.class.getName(), "What the endpoint permits.", "read-only");
             add(each + "show-values", Show.class.getName(), "Whether texts are shown that may have secrets.", "never");
@@ -114,6 +120,20 @@ class MetadataTest {
     }
 
     private static final String MAP = "java.util.Map<java.lang.String, java.lang.Object>";
+
+    private void addPolicies(String prefix, String scope) {
+        Environment.system().configuration().policies().all().forEach((name, annotation) -> {
+            String policy = prefix + RuntimeKeys.kebab(name) + ".";
+            add(policy + "enabled", Boolean.class.getName(), "Whether @" + name + " is enabled.", true);
+            Arrays.stream(annotation.getDeclaredMethods())
+                    .sorted(Comparator.comparing(Method::getName))
+                    .forEach(each -> add(
+                            policy + RuntimeKeys.kebab(each.getName()),
+                            type(each),
+                            "@" + name + "." + each.getName() + scope,
+                            value(each)));
+        });
+    }
 
     private void add(String name, String type, String description, Object value) {
         Map<String, Object> property = new LinkedHashMap<>();

@@ -204,7 +204,7 @@ class ShopTest {
         assertThat(attempts[0]).isEqualTo(5);
         assertThat(get("reknit"))
                 .contains("{\"attribute\":\"maxRetries\",\"value\":\"4\",\"from\":"
-                        + "\"reknit.defaults.retry.max-retries in shop.yml:6\"}");
+                        + "\"reknit.overrides.retry.max-retries in shop.yml:6\"}");
         assertThat(get("reknitevents?code=GAVE_UP")).contains("GAVE_UP").doesNotContain("ATTEMPT_FAILED");
         assertThat(get("reknitevents?topic=retry&method=ShopTest$Prices.fetch"))
                 .contains("\"code\":\"GAVE_UP\"", "\"failure\":\"java.io.IOException\"", "\"attempts\":5")
@@ -267,10 +267,10 @@ class ShopTest {
     void environmentIsRefreshed_settingsChangeAtOnce_unlessOneIsWrong() {
         assertThat(attempts("refreshed")).isEqualTo(5);
         try {
-            change(Map.of("reknit.defaults.retry.max-retries", "1"));
+            change(Map.of("reknit.overrides.retry.max-retries", "1"));
             assertThat(attempts("refreshed")).isEqualTo(2);
 
-            change(Map.of("reknit.defaults.retry.max-retries", "none"));
+            change(Map.of("reknit.overrides.retry.max-retries", "none"));
             assertThat(attempts("refreshed")).isEqualTo(2);
         } finally {
             change(Map.of());

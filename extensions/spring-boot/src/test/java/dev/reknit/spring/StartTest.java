@@ -62,7 +62,7 @@ class StartTest {
                         "APPLICATION FAILED TO START",
                         "reknit.defaults.retry.max-retrys = \"5\" (wrong.yml:3): there is no max-retrys in retry, was max-retries"
                                 + " meant?",
-                        "reknit.defaults.timeot.value = \"2s\" (wrong.yml:4): there is no policy timeot, was timeout meant?",
+                        "reknit.defaults.timeot.value = \"2s\" (wrong.yml:4): there is no timeot in the policies, was timeout meant?",
                         "reknit.metrix.enabled = \"******\" (wrong.yml:5): there is no metrix in reknit, was metrics meant?",
                         "(wrong.yml:7): write class and method in brackets",
                         "(wrong.yml:8): there is no chek in weaving, was check meant?",
@@ -88,11 +88,7 @@ class StartTest {
                 .isFalse();
 
         assertThat(output)
-                .contains(
-                        "APPLICATION FAILED TO START",
-                        "${SHOP_DATA}/store",
-                        "unresolved",
-                        "reknit.locks.folder = \"\"");
+                .contains("APPLICATION FAILED TO START", "${SHOP_DATA}", "unresolved", "reknit.locks.folder = \"\"");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.UnguardedFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ final class Bypass {
         MARK.set(this);
         try {
             return entry.make();
+        } catch (Throwable failure) {
+            throw isMarked() ? new UnguardedFailure(failure) : failure;
         } finally {
             MARK.set(outer);
         }

@@ -270,6 +270,17 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
+    /** Returns the values in annotations that an environment's settings replace. None if it has no valid plan. */
+    public List<Overrides.Overridden> overridden(Class<?> type, Environment environment) {
+        Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
+        try {
+            PlanBuilder.link(this, type, environment, configured);
+            return configured.overridden();
+        } catch (IllegalArgumentException invalid) {
+            return List.of();
+        }
+    }
+
     /** An invoker of one of {@link #named}. */
     Invoker invoker(Method target) {
         try {

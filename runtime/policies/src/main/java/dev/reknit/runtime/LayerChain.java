@@ -181,6 +181,9 @@ final class LayerChain {
                 return Step.AWAIT;
             }
         }
+        if (run.failure() instanceof UnguardedFailure unguarded) {
+            run.fail(unguarded.failure());
+        }
         run.end();
         return Step.DONE;
     }

@@ -93,7 +93,10 @@ public final class MethodGuard {
         return guard;
     }
 
-    /** Runs code that calls the method once, and disables the woven policies for that call. */
+    /**
+     * Runs code that calls the method once, and disables the woven policies for that call. A failure that precedes the
+     * body, such as that of a stub, is wrapped in an {@code UnguardedFailure}.
+     */
     public @Nullable Object bypass(Attempt entry) throws Throwable {
         return bypass == null ? entry.make() : bypass.enter(entry);
     }

@@ -4,6 +4,7 @@ import static dev.reknit.runtime.Admission.LEFT;
 import static dev.reknit.runtime.Admission.NOT_ENTERED;
 import static dev.reknit.runtime.Admission.QUIET;
 
+import dev.reknit.runtime.internal.UnguardedFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +86,7 @@ final class SharedPath {
             throws Throwable {
         Run run = gate.begin(way, tickets, failure, self, arguments(key, body), body);
         if (run == null) {
-            throw failure;
+            throw failure instanceof UnguardedFailure unguarded ? unguarded.failure() : failure;
         }
         return staged ? new StageDriver(run).failed(failure) : others(CallDriver.failed(run, failure), body);
     }

@@ -30,8 +30,8 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
  * }
  * }</pre>
  *
- * <p>Beside a slice such as {@code @WebMvcTest}, it also brings what guards clients and transactions. Stores and locks stay
- * those of the application. Calls of a test are counted in its environment, not in the application's registry. A
+ * <p>It also works with a slice such as {@code @WebMvcTest}. Stores and locks belong to the context, and outlive
+ * the test. Calls of a test are counted in its environment, not in the application's registry. A
  * {@code @ReknitTest} on the class or a method chooses manual time or a seed. No other test runs meanwhile.
  */
 @Documented

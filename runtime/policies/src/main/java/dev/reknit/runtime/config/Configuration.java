@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,7 +168,7 @@ public final class Configuration {
         }
         for (Setting each : settings.all()) {
             String word = each.key().startsWith(prefix) ? each.key().substring(prefix.length()) : ".";
-            if (word.indexOf('.') < 0 && !words.contains(word)) {
+            if (word.indexOf('.') < 0 && !words.contains(word) && !found.containsValue(each)) {
                 unmatched(loader, each.key(), each + ": there is no " + word + Key.meantOr("; allowed: ", word, words));
             }
         }
@@ -221,6 +222,16 @@ public final class Configuration {
      * @hidden Internal; not part of the API.
      */
     public void supply(List<Setting> settings, @Nullable ClassLoader loader) {
+        supply(settings, loader, UnaryOperator.identity());
+    }
+
+    /**
+     * Supplies settings whose keys have several spellings.
+     *
+     * @param canonical maps all spellings of a key, or of a key's prefix, to the same string
+     * @hidden Internal; not part of the API.
+     */
+    public void supply(List<Setting> settings, @Nullable ClassLoader loader, UnaryOperator<String> canonical) {
         List<SettingException> wrong = new ArrayList<>();
         for (Setting each : settings) {
             try {
@@ -232,7 +243,7 @@ public final class Configuration {
             }
         }
         SettingException.throwAny(wrong);
-        change(() -> sources.supply(settings));
+        change(() -> sources.supply(new RelaxedSource(settings, canonical)));
     }
 
     /**

@@ -110,9 +110,9 @@ final class Sources {
     }
 
     /** Takes settings in the place of those that were supplied before. */
-    synchronized void supply(List<Setting> settings) {
+    synchronized void supply(Source settings) {
         common();
-        supplied = Source.of(settings);
+        supplied = settings;
         assemble();
     }
 

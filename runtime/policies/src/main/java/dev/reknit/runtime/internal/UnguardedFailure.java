@@ -4,8 +4,8 @@ import java.util.Objects;
 
 /**
  * Wraps a failure that happened during an attempt but is not the guarded method's, such as a rejection by a
- * container's advice. Policies release their permits, and neither count, retry nor answer it. The code that throws
- * this exception also unwraps it.
+ * container's advice. Policies release their permits, and neither count, retry nor answer it. The caller receives
+ * the wrapped failure.
  */
 public final class UnguardedFailure extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -41,7 +41,7 @@ import org.springframework.web.client.RestClientException;
         properties = {
             "shop.customers=false",
             "management.endpoint.reknit.access=unrestricted",
-            "reknit.defaults.timeout.value=1m"
+            "reknit.overrides.timeout.value=1m"
         })
 @AutoConfigureReknit
 @DirtiesContext

@@ -3,7 +3,7 @@
     <parent>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-starter-parent</artifactId>
-        <version>4.0.10</version>
+        <version>3.5.7</version>
     </parent>
     <groupId>com.acme</groupId>
     <artifactId>shop</artifactId>
@@ -16,7 +16,7 @@
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-starter-webmvc</artifactId>
+            <artifactId>spring-boot-starter-web</artifactId>
         </dependency>
         <dependency> <!-- metrics, health and endpoints -->
             <groupId>org.springframework.boot</groupId>

@@ -1,0 +1,99 @@
+package dev.reknit.spring;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.Resource;
+import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
+import org.springframework.util.ClassUtils;
+
+/** Finds the classes that settings may refer to, without initializing them. For one thread. */
+final class ApplicationClasses {
+    private final ConfigurableApplicationContext context;
+    private @Nullable Set<Class<?>> scanned;
+
+    ApplicationClasses(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
+
+    /** Returns the application's bean classes, and the interfaces of its generated clients. */
+    List<Class<?>> ofBeans() {
+        Set<Class<?>> found = new LinkedHashSet<>();
+        for (String each : context.getBeanDefinitionNames()) {
+            Class<?> type = context.getType(each, false);
+            if (type != null && Proxy.isProxyClass(type)) {
+                found.addAll(List.of(type.getInterfaces()));
+            } else if (type != null) {
+                found.add(ClassUtils.getUserClass(type));
+            }
+        }
+        return found.stream().filter(WeavingCheck::isOfApplication).toList();
+    }
+
+    /**
+     * Returns the spelling that the code uses for a name. The application's packages are scanned only if no bean has it.
+     *
+     * @param names returns the names that a class has or uses
+     */
+    Optional<String> find(String name, Function<Class<?>, Stream<String>> names) {
+        String wanted = RuntimeKeys.uniform(name);
+        Function<Stream<Class<?>>, Optional<String>> search = classes -> classes.flatMap(each -> namesOf(each, names))
+                .filter(each -> RuntimeKeys.uniform(each).equals(wanted))
+                .findFirst();
+        return search.apply(ofBeans().stream()).or(() -> search.apply(scanned().stream()));
+    }
+
+    private static Stream<String> namesOf(Class<?> type, Function<Class<?>, Stream<String>> names) {
+        try {
+            return names.apply(type).toList().stream();
+        } catch (LinkageError missingDependency) {
+            return Stream.empty();
+        }
+    }
+
+    static Stream<Method> methods(Class<?> type) {
+        return Stream.concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getMethods()))
+                .filter(each -> !each.isSynthetic());
+    }
+
+    /** Returns the classes in the application's packages that refer to Reknit. */
+    Set<Class<?>> scanned() {
+        if (scanned == null) {
+            Set<Class<?>> found = new LinkedHashSet<>();
+            // Reading the definition's bean is safe this early: it is a plain list of names.
+            if (AutoConfigurationPackages.has(context.getBeanFactory())) {
+                AutoConfigurationPackages.get(context.getBeanFactory()).forEach(each -> scan(each, found));
+            }
+            scanned = found;
+        }
+        return scanned;
+    }
+
+    private void scan(String basePackage, Set<Class<?>> found) {
+        SimpleMetadataReaderFactory readers = new SimpleMetadataReaderFactory(context);
+        try {
+            for (Resource each : context.getResources("classpath*:" + basePackage.replace('.', '/') + "/**/*.class")) {
+                if (each.getContentAsString(StandardCharsets.ISO_8859_1).contains("Ldev/reknit/")) {
+                    String name =
+                            readers.getMetadataReader(each).getClassMetadata().getClassName();
+                    if (ClassUtils.isPresent(name, context.getClassLoader())) {
+                        found.add(ClassUtils.resolveClassName(name, context.getClassLoader()));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot scan package " + basePackage + " for the names in reknit.*", e);
+        }
+    }
+}

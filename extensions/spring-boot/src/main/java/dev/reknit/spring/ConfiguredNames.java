@@ -1,0 +1,106 @@
+package dev.reknit.spring;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Configured;
+import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.config.Defaults;
+import dev.reknit.runtime.config.Key;
+import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.store.StoreSettings;
+import dev.reknit.runtime.store.Stores;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.annotation.AnnotationUtils;
+
+/** Matches the names of configured stores and configurations with those that the application's code uses. */
+final class ConfiguredNames {
+    private static final Pattern STORE = Pattern.compile("reknit\\.store\\.(.+?)(\\.(backup|ship))?\\.[^.]+");
+    private static final Pattern CONFIG = Pattern.compile(Defaults.CONFIGS + "([^/]+)/.*");
+
+    private final List<Setting> settings;
+    private final ApplicationClasses classes;
+    private final @Nullable ClassLoader loader;
+    private final Stores stores = Stores.of(Environment.system());
+
+    ConfiguredNames(List<Setting> settings, ConfigurableApplicationContext context) {
+        this.settings = settings;
+        classes = new ApplicationClasses(context);
+        loader = context.getClassLoader();
+    }
+
+    /**
+     * Opens the configured stores, so that a bad location fails the start and a cluster member votes before it has
+     * objects. Reports the others, because their name is probably misspelt.
+     */
+    void startStores() {
+        names(STORE).forEach((name, setting) -> {
+            Optional<String> used = Stream.concat(Stream.of(Stores.DEFAULT), stores.open().keySet().stream())
+                    .filter(each -> RuntimeKeys.uniform(each).equals(RuntimeKeys.uniform(name)))
+                    .findFirst()
+                    .or(() -> classes.find(name, ConfiguredNames::storeOf));
+            if (used.isPresent()
+                    || !stores.settings(name, loader).text("members", "").isEmpty()) {
+                start(used.orElse(name));
+            } else {
+                Environment.system().publish(SpringCode.SPRING_NAME_UNUSED.with("store", name, setting.origin()));
+            }
+        });
+    }
+
+    private void start(String name) {
+        StoreSettings store = stores.settings(name, loader);
+        // Without a location, the application may be going to bind a store of its own.
+        boolean located = !store.text("type", store.text("folder", "")).isEmpty();
+        if (located && stores.replicated(name, loader) == null && stores.shared(name, loader) == null) {
+            stores.named(name, loader);
+        }
+    }
+
+    void reportUnusedConfigurations() {
+        names(CONFIG).forEach((name, setting) -> {
+            boolean selected = settings.stream()
+                    .anyMatch(each -> each.key().endsWith("/" + Key.CONFIGURATION)
+                            && RuntimeKeys.uniform(each.value()).equals(RuntimeKeys.uniform(name)));
+            if (!selected
+                    && classes.find(name, ConfiguredNames::configurationsOf).isEmpty()) {
+                Environment.system()
+                        .publish(SpringCode.SPRING_NAME_UNUSED.with("configuration", name, setting.origin()));
+            }
+        });
+    }
+
+    /** Returns each name once, in its spelling of lowest precedence, which is a file's if there is one. */
+    private Map<String, Setting> names(Pattern key) {
+        Map<String, Setting> names = new LinkedHashMap<>();
+        for (Setting each : settings) {
+            Matcher name = key.matcher(each.key());
+            if (name.matches()) {
+                names.keySet().removeIf(other -> RuntimeKeys.uniform(other).equals(RuntimeKeys.uniform(name.group(1))));
+                names.put(name.group(1), each);
+            }
+        }
+        return names;
+    }
+
+    private static Stream<String> storeOf(Class<?> type) {
+        return Stream.ofNullable(AnnotationUtils.findAnnotation(type, Checkpointed.class))
+                .map(Checkpointed::store);
+    }
+
+    private static Stream<String> configurationsOf(Class<?> type) {
+        return Stream.concat(
+                        Stream.ofNullable(AnnotationUtils.findAnnotation(type, Configured.class)),
+                        ApplicationClasses.methods(type)
+                                .flatMap(each ->
+                                        Stream.ofNullable(Declared.of(each).annotation(Configured.class))))
+                .map(Configured::value);
+    }
+}

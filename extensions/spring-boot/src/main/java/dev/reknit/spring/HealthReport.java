@@ -1,0 +1,66 @@
+package dev.reknit.spring;
+
+import dev.reknit.BreakerState;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.circuitbreaker.CircuitBreakers;
+import dev.reknit.runtime.metrics.Catalogue;
+import dev.reknit.runtime.metrics.MeterType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
+
+/**
+ * The health of the application, independent of Spring Boot's version. It is down only if a store rejects calls. An
+ * open breaker describes another system, so it counts only if the application names it.
+ */
+record HealthReport(boolean down, Map<String, Object> details) {
+    private static final Set<BreakerState> REJECTING = Set.of(BreakerState.OPEN, BreakerState.FORCED_OPEN);
+
+    static HealthReport of(List<String> needed) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        List<CircuitBreakers.Control> all =
+                CircuitBreakers.of(Environment.current()).all();
+        List<String> unknown = needed.stream()
+                .filter(name -> all.stream().noneMatch(each -> Disclosure.means(name, each.name())))
+                .toList();
+        if (!unknown.isEmpty()) {
+            details.put("breakersNeverCalled", unknown);
+        }
+        List<String> open = all.stream()
+                .filter(each -> REJECTING.contains(each.state()))
+                .map(each -> Disclosure.breaker(each.name()))
+                .distinct()
+                .sorted()
+                .toList();
+        List<String> ended = stores(Catalogue.STORE_ENDED, value -> value > 0);
+        List<String> cutOff = stores(Catalogue.CLUSTER_QUORUM, value -> value == 0);
+        List<String> stopped = stores(Catalogue.CLUSTER_STOPPED, value -> value > 0);
+        boolean down = !ended.isEmpty()
+                || !cutOff.isEmpty()
+                || !stopped.isEmpty()
+                || all.stream().anyMatch(each -> takesDown(each, needed));
+        details.put("openBreakers", open);
+        details.put("endedStores", ended);
+        details.put("storesWithoutQuorum", cutOff);
+        details.put("stoppedReplicas", stopped);
+        return new HealthReport(down, details);
+    }
+
+    /** Not once it allows a trial: an application that is down gets no call by which it could close. */
+    private static boolean takesDown(CircuitBreakers.Control breaker, List<String> needed) {
+        return (breaker.state() == BreakerState.FORCED_OPEN
+                        || !breaker.untilHalfOpen().isZero())
+                && needed.stream().anyMatch(each -> Disclosure.means(each, breaker.name()));
+    }
+
+    /** The stores of which a gauge has a bad value. */
+    private static List<String> stores(MeterType gauge, LongPredicate bad) {
+        return Environment.system().metrics().meters().stream()
+                .filter(each -> each.type().equals(gauge) && bad.test(each.value()))
+                .map(each -> Disclosure.store(String.valueOf(each.tags().get("store"))))
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,160 @@
+package dev.reknit.spring;
+
+import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.Environment;
+import dev.reknit.spring.ReknitProperties.Transactions;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodClassKey;
+import org.springframework.core.PriorityOrdered;
+
+/**
+ * Moves the policies of a woven method out into Spring's proxy where they must surround its transaction, or treat an
+ * {@code @Async} method as blocking. As an ordinary advisor it is part of a proxy from the start, also of the early
+ * reference in a cycle. It never causes a bean to be proxied.
+ */
+final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
+    private static final String TRANSACTION = "org.springframework.transaction.interceptor.TransactionInterceptor";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Transactions transactions;
+    private final MethodInterceptor advice = this::invoke;
+    private final Map<MethodClassKey, ProxiedMethod> methods = new ConcurrentHashMap<>();
+    private final Set<Method> reported = ConcurrentHashMap.newKeySet();
+    private final Pointcut pointcut = new Guarded(null);
+
+    PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions) {
+        this.beans = beans;
+        this.transactions = transactions;
+    }
+
+    @Override
+    public Pointcut getPointcut() {
+        return pointcut;
+    }
+
+    @Override
+    public Advice getAdvice() {
+        return advice;
+    }
+
+    /** Precedes the transaction whatever its order is; {@link AdviceChain} determines the effective position. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    /** Returns a post-processor for advice that the auto-proxy creator does not apply, such as that of {@code @Async}. */
+    BeanPostProcessor forOtherProxies() {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+                    Advisor own = new DefaultPointcutAdvisor(new Guarded(List.of(proxy.getAdvisors())), advice);
+                    if (AopUtils.canApply(own, AopUtils.getTargetClass(bean))) {
+                        proxy.addAdvisor(0, own);
+                    }
+                }
+                return bean;
+            }
+        };
+    }
+
+    private @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        List<?> rest = AdviceChain.after(advice, call).stream()
+                .filter(each -> each != advice)
+                .toList();
+        int index = 0;
+        while (index < rest.size() && !beginsTransaction(rest.get(index))) {
+            index++;
+        }
+        boolean async = AdviceChain.of(call).stream().anyMatch(AsyncExecutionInterceptor.class::isInstance);
+        if (index == rest.size() && !async) {
+            return AdviceChain.run(call, rest);
+        }
+        Class<?> target = Objects.requireNonNull(AdviceChain.targetClass(call));
+        ProxiedMethod method = methods.computeIfAbsent(
+                new MethodClassKey(call.getMethod(), target),
+                key -> new ProxiedMethod(AopUtils.getMostSpecificMethod(call.getMethod(), target), async));
+        return AdviceChain.split(call, rest, index, method::around);
+    }
+
+    private boolean beginsTransaction(Object other) {
+        return transactions == Transactions.PER_ATTEMPT && AdviceChain.is(other, TRANSACTION);
+    }
+
+    private Stream<Advisor> advisorBeans() {
+        return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Advisor.class, false, false))
+                .filter(each -> !beans.containsLocalBean(each) || beans.containsSingleton(each))
+                .map(each -> beans.getBean(each, Advisor.class));
+    }
+
+    /** The woven methods that have transactional or asynchronous advice. */
+    private final class Guarded extends StaticMethodMatcherPointcut {
+        /** The advisors of one proxy; null for the advisor beans. */
+        private final @Nullable List<Advisor> ofProxy;
+
+        Guarded(@Nullable List<Advisor> ofProxy) {
+            this.ofProxy = ofProxy;
+            setClassFilter(WeavingCheck::isOfApplication);
+        }
+
+        @Override
+        public boolean matches(Method called, Class<?> target) {
+            if (Modifier.isStatic(called.getModifiers()) || called.getDeclaringClass() == Object.class) {
+                return false;
+            }
+            Method method = AopUtils.getMostSpecificMethod(called, target);
+            Declared declared = Declared.of(method);
+            if (!declared.isGuarded()
+                    || (ofProxy != null
+                            && ofProxy.contains(PolicyAdvisor.this)
+                            && pointcut.getMethodMatcher().matches(called, target))) {
+                return false;
+            }
+            List<Advice> others = (ofProxy == null ? advisorBeans() : ofProxy.stream())
+                    .filter(each -> each instanceof PointcutAdvisor advisor
+                            && !(advisor.getPointcut() instanceof Guarded)
+                            && advisor.getPointcut().getClassFilter().matches(target)
+                            && advisor.getPointcut().getMethodMatcher().matches(called, target))
+                    .map(Advisor::getAdvice)
+                    .toList();
+            boolean transactional = others.stream().anyMatch(PolicyAdvisor.this::beginsTransaction);
+            boolean async = (Future.class.isAssignableFrom(method.getReturnType())
+                            || method.getReturnType() == CompletionStage.class)
+                    && others.stream().anyMatch(AsyncExecutionInterceptor.class::isInstance);
+            if ((transactional || async)
+                    && !declared.isWoven()
+                    && WeavingCheck.isByAspectJ(method.getDeclaringClass())
+                    && reported.add(method)) {
+                SpringCode code =
+                        transactional ? SpringCode.SPRING_TRANSACTION_SHARED : SpringCode.SPRING_ASYNC_NOT_BLOCKING;
+                Environment.system().publish(code.with(target.getName(), method.getName()));
+            }
+            return (transactional || async) && declared.isWoven();
+        }
+    }
+}

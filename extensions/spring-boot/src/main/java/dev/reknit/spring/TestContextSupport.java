@@ -1,0 +1,57 @@
+package dev.reknit.spring;
+
+import java.util.List;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.support.AbstractTestExecutionListener;
+
+/** Gives each context of Spring's test framework its own {@link TestStores}, and switches to them for its tests. */
+final class TestContextSupport extends AbstractTestExecutionListener implements ContextCustomizerFactory {
+    @Override
+    public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
+        return new OwnStores();
+    }
+
+    /** Follows {@code @DirtiesContext} and precedes dependency injection, which may create lazy beans. */
+    @Override
+    public int getOrder() {
+        return 1900;
+    }
+
+    @Override
+    public void beforeTestClass(TestContext test) {
+        activate(test);
+    }
+
+    @Override
+    public void prepareTestInstance(TestContext test) {
+        activate(test);
+    }
+
+    @Override
+    public void beforeTestMethod(TestContext test) {
+        activate(test);
+    }
+
+    private static void activate(TestContext test) {
+        if (test.hasApplicationContext()) {
+            test.getApplicationContext()
+                    .getBeanProvider(ReknitApplication.class)
+                    .ifAvailable(ReknitApplication::activate);
+        }
+    }
+
+    /** All instances are equal, so the key of the context cache does not change. */
+    private record OwnStores() implements ContextCustomizer {
+        @Override
+        public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
+            if (merged.getParent() == null) {
+                context.getBeanFactory().registerSingleton(TestStores.BEAN, new TestStores(context.getEnvironment()));
+            }
+        }
+    }
+}
