@@ -7,23 +7,21 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Writes each call of the method, with its arguments, to the log of the object's store when the body has returned, and returns when
- * that is safe on the disk. Recovery runs the calls again that came after the last checkpoint.
+ * Makes each call of the method durable before it returns. What a failed call would roll back, a returned call has
+ * saved.
  *
  * <pre>{@code
  * @Journaled
  * void place(Order order) { ... }
  * }</pre>
  *
- * <p>For instance methods of a class that is {@link Checkpointed} as a whole. A body that throws leaves the object as it was, and
- * nothing in the log. Time, randomness and {@code UUID.randomUUID()} read by the body, and by the application's code
- * that it calls, come from the log's entry, so that it does the same when it is run again. What it reads besides (files, other
- * objects' state, the network) has to be the same, too; that it was not is found by a hash of what each call did, and told.
+ * <p>For instance methods of a class that is {@link Checkpointed} as a whole. If the body returns, its changes to the
+ * object are written to the store's log as one redo record. If it throws, or a change cannot be saved, they are rolled
+ * back. Recovery applies the records and does not run the method, so the body may use clocks, randomness and services.
+ * That does not hold for objects that {@linkplain JournalMode#CALLS log calls}.
  *
- * <p>Those UUIDs are cryptographically strong. They can be computed only from a secret in the call's entry.
- *
- * <p>A journaled method that is called by a journaled method of the same object is part of that call. One of another durable
- * object may not be called from it.
+ * <p>A journaled method that another one of the same object calls is part of that call. To change several durable
+ * objects together, use {@link Atomic}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -39,14 +37,13 @@ public @interface Journaled {
      */
     boolean arguments() default false;
 
-    /**
-     * What the method is called in the log, so that it may be renamed. Default: its name. Overloads need different ones.
-     */
+    /** The name under which {@linkplain JournalMode#CALLS calls} are logged. Default: the method's name. */
     String name() default "";
 
     /**
-     * Rises when the method's parameters or its meaning change. The entries of an older version are run by the method that bears its name
-     * and number, which may be private and called by nobody else; if there is none, recovery of the object ends there and says so.
+     * The version under which {@linkplain JournalMode#CALLS calls} are logged. Raise it when the parameters or the
+     * behaviour change. A pending call is replayed by the method with its name and version, which may be private;
+     * recovery fails if there is none. Redo records need no version.
      */
     int version() default 1;
 }
