@@ -75,7 +75,7 @@ class Decisions {
         if (known == null) {
             known = JdbcStore.connect(target);
             try {
-                known.createTable(known.dialect().decisions());
+                known.require(Table.DECISION);
                 String query = known.dialect().decisionTable();
                 table = known.execute((connection, again) -> text(connection, query));
                 name = Deciders.PREFIX + known + " " + known.transact((connection, again) -> identity(connection));

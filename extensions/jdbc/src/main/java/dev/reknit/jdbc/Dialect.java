@@ -2,35 +2,18 @@ package dev.reknit.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.Locale;
 
-/**
- * What databases say differently.
- *
- * @param now the time of the database in ms since 1970, as an expression
- * @param locking what a query selects so that its transaction, once committed, is there after a crash, and does not go on for ever
- *     if its process stands still; a value that means nothing
- * @param share the lock on a row by which a writer keeps others from taking a lease
- * @param append adds a piece to a file in one statement, if the lease is held; null if that takes several
- * @param tables creates them
- * @param isChanged whether the running transaction has changed anything, as an expression; false if the database does not tell
- * @param decide behind {@code insert into} and the table, writes in the running transaction that it decides an atomic unit
- * @param unforced as {@code locking}, for a transaction that need not wait for the disk
- * @param sessionsEnded whether all sessions have ended that were there when a row of decisions was written, as an expression; false if the database does not tell
- * @param decisionTable selects the name by which the table of decisions is found from any schema
- */
-record Dialect(
-        String now,
-        String locking,
-        String share,
-        @Nullable String append,
-        List<String> tables,
-        String isChanged,
-        String decide,
-        String unforced,
-        String sessionsEnded,
-        String decisionTable) {
+/** The supported databases, and the SQL in which they differ. */
+enum Dialect {
+    POSTGRESQL,
+
+    /** MySQL and MariaDB. */
+    MYSQL,
+
+    H2;
+
     private static final String DECIDE = " (id, kept, stores, method, written) values (?, true, ?, ?, ?)";
 
     /** Others wait for the end of the transaction to learn what became of it. The limit comes from here on, where only the commit is missing. */
@@ -39,70 +22,97 @@ record Dialect(
             + " case when current_setting('synchronous_commit') in ('off', 'local')"
             + " then set_config('synchronous_commit', 'on', true) end";
 
-    /**
-     * A database may be set to acknowledge what is on no disk yet. And the locks of a process that was stopped in the middle of a transaction
-     * would keep others from taking over from it.
-     */
-    private static final String SAFE =
-            "set_config('synchronous_commit', 'on', true) || set_config('idle_in_transaction_session_timeout', '2000', true)";
-
     /** A session whose beginning this user may not see counts as old. The minute is for a clock that was set back. */
     private static final String SESSIONS_ENDED =
             "not exists (select 1 from pg_stat_activity where datname = current_database()"
                     + " and usename is not null and pid <> pg_backend_pid()"
                     + " and coalesce(extract(epoch from backend_start) * 1000, 0) <= written + 60000)";
 
-    private static final Dialect POSTGRESQL = new Dialect(
-            "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)",
-            SAFE,
-            "for share",
-            "with held as (select " + SAFE + " from reknit_lease where id = ? and token = ? for share)"
-                    + " insert into reknit_piece (folder, file, position, number, data)"
-                    + " select ?, ?, ?, ?, ? from held on conflict do nothing",
-            tables("bytea"),
-            "txid_current_if_assigned() is not null",
-            DECIDE_SAFELY,
-            "set_config('synchronous_commit', 'off', true)",
-            SESSIONS_ENDED,
-            "select relnamespace::regnamespace || '.' || relname from pg_class where oid = 'reknit_decision'::regclass");
-
-    /** In H2 the time is that of the transaction's beginning. It is never late, so nobody takes a lease too early. */
-    private static final Dialect OTHERS = new Dialect(
-            "cast(extract(epoch from current_timestamp) * 1000 as bigint)",
-            "0",
-            "for update",
-            null,
-            tables("varbinary"),
-            "false",
-            DECIDE,
-            "0",
-            "false",
-            "select 'reknit_decision'");
-
+    /** @throws SQLException if the database is not supported */
     static Dialect of(Connection connection) throws SQLException {
-        return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL") ? POSTGRESQL : OTHERS;
+        String product = connection.getMetaData().getDatabaseProductName();
+        return switch (product) {
+            case "PostgreSQL" -> POSTGRESQL;
+            case "MySQL", "MariaDB" -> MYSQL;
+            case "H2" -> H2;
+            default ->
+                throw new SQLFeatureNotSupportedException(
+                        product + " is not supported. Use PostgreSQL, MariaDB, MySQL or H2", "0A000");
+        };
     }
 
-    private static List<String> tables(String bytes) {
-        return List.of(
-                "create table if not exists reknit_lease (id bigint generated by default as identity unique, name varchar primary key,"
-                        + " token bigint not null, holder varchar not null, process varchar not null, expires bigint not null)",
-                "create table if not exists reknit_file (folder bigint not null, file bigint not null, name varchar not null,"
-                        + " size bigint not null, primary key (folder, file))",
-                "create table if not exists reknit_piece (folder bigint not null, file bigint not null, position bigint not null,"
-                        + " number bigint not null, data " + bytes
-                        + " not null, primary key (folder, file, position, number))");
+    /** Returns the name of the resource with the DDL. */
+    String schema() {
+        return "schema-" + name().toLowerCase(Locale.ROOT) + ".sql";
     }
 
-    /** The same with another time. */
-    Dialect withNow(String expression) {
-        return new Dialect(
-                expression, locking, share, append, tables, isChanged, decide, unforced, sessionsEnded, decisionTable);
+    /** Returns an expression for the server's time in ms since 1970. It may be that of the transaction's start. */
+    String now() {
+        return switch (this) {
+            case POSTGRESQL -> "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)";
+            case MYSQL -> "(timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000)";
+            case H2 -> "cast(extract(epoch from current_timestamp) * 1000 as bigint)";
+        };
     }
 
-    /** Creates the table of decisions. */
-    String decisions() {
-        return "create table if not exists reknit_decision (id varchar primary key, kept boolean not null, stores int not null,"
-                + " method varchar not null, written bigint not null)";
+    /**
+     * Returns a non-null expression that every writing transaction evaluates. In PostgreSQL it raises {@code
+     * synchronous_commit} to at least {@code on}, and has the server end the transaction of a client that is paused or
+     * cut off, whose row locks would block all others. Both are local to the transaction, as PgBouncer requires.
+     */
+    String locking() {
+        return this != POSTGRESQL
+                ? "0"
+                : "(set_config('idle_in_transaction_session_timeout', '2000', true)"
+                        + " || case current_setting('synchronous_commit') when 'remote_apply' then ''"
+                        + " else set_config('synchronous_commit', 'on', true) end)";
+    }
+
+    /** Sets or restores the same idle limit in MySQL, where it belongs to the session. */
+    void limitIdleTime(Connection connection, boolean limited) throws SQLException {
+        if (this == MYSQL) {
+            Sql.execute(
+                    connection,
+                    limited
+                            ? "set @reknit_wait_timeout = @@session.wait_timeout, session wait_timeout = 2"
+                            : "set session wait_timeout = @reknit_wait_timeout");
+        }
+    }
+
+    /** Returns the clause by which a query blocks updates of its rows until the transaction ends. */
+    String share() {
+        return switch (this) {
+            case POSTGRESQL -> "for share";
+            case MYSQL -> "lock in share mode";
+            case H2 -> "for update";
+        };
+    }
+
+    /** Throws a transient exception on a standby. MySQL would let a privileged user write there. */
+    void checkPrimary(Connection connection) throws SQLException {
+        String query = this == POSTGRESQL
+                ? "select cast(pg_is_in_recovery() as int)"
+                : "select cast(@@global.read_only as char) not in ('0', 'OFF')";
+        if (this != H2 && Sql.number(connection, query) != 0) {
+            throw new SQLException("the server is a standby", "25006");
+        }
+    }
+
+    String isChanged() {
+        return this == POSTGRESQL ? "txid_current_if_assigned() is not null" : "false";
+    }
+
+    String decide() {
+        return this == POSTGRESQL ? DECIDE_SAFELY : DECIDE;
+    }
+
+    String sessionsEnded() {
+        return this == POSTGRESQL ? SESSIONS_ENDED : "false";
+    }
+
+    String decisionTable() {
+        return this == POSTGRESQL
+                ? "select relnamespace::regnamespace || '.' || relname from pg_class where oid = 'reknit_decision'::regclass"
+                : "select 'reknit_decision'";
     }
 }

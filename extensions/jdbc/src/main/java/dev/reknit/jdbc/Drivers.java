@@ -16,17 +16,26 @@ final class Drivers {
      * @return null if there is none
      */
     static @Nullable Driver find(List<Driver> drivers, String url, String name) {
-        return drivers.stream()
-                .filter(each -> name.isEmpty()
-                        ? accepts(each, url)
-                        : each.getClass().getName().equals(name))
-                .findFirst()
-                .orElse(null);
+        return hasUnsupportedLogin(url)
+                ? null
+                : drivers.stream()
+                        .filter(each -> name.isEmpty()
+                                ? accepts(each, url)
+                                : each.getClass().getName().equals(name))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** These drivers would take the password for a host or port, and log it. */
+    private static boolean hasUnsupportedLogin(String url) {
+        return (url.startsWith("jdbc:postgresql:") || url.startsWith("jdbc:mariadb:"))
+                && Places.of(url).contains("***@");
     }
 
     private static boolean accepts(Driver driver, String url) {
         try {
-            return driver.acceptsURL(url);
+            return driver.acceptsURL(
+                    url.startsWith("jdbc:postgresql:") ? Places.of(url) : url); // It logs bad ones whole.
         } catch (SQLException e) {
             return false;
         }
@@ -34,6 +43,9 @@ final class Drivers {
 
     /** Why there is none, and what to do about it. */
     static String missing(List<Driver> there, String url, String name) {
+        if (hasUnsupportedLogin(url)) {
+            return "the driver does not accept user:password@ in a url; set user and password separately";
+        }
         List<String> names =
                 there.stream().map(each -> each.getClass().getName()).toList();
         String found = names.isEmpty() ? "there is none" : "there are " + String.join(", ", names);

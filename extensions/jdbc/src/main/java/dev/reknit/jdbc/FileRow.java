@@ -1,27 +1,17 @@
 package dev.reknit.jdbc;
 
-import java.io.IOException;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.util.ArrayList;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 
 /** A file of a folder, without what is in it. */
 record FileRow(long number, String name, long size) {
     /** Those of a folder, by name. */
-    static List<FileRow> all(Database database, long folder) throws IOException {
-        return database.transact((connection, again) -> {
-            List<FileRow> all = new ArrayList<>();
-            try (PreparedStatement select = connection.prepareStatement(
-                    "select file, name, size from reknit_file where folder = ? order by name")) {
-                select.setLong(1, folder);
-                try (ResultSet rows = select.executeQuery()) {
-                    while (rows.next()) {
-                        all.add(new FileRow(rows.getLong(1), rows.getString(2), rows.getLong(3)));
-                    }
-                }
-            }
-            return all;
-        });
+    static List<FileRow> all(Connection connection, long folder) throws SQLException {
+        return Sql.list(
+                connection,
+                "select file, name, size from reknit_file where folder = ? order by name",
+                row -> new FileRow(row.getLong(1), row.getString(2), row.getLong(3)),
+                folder);
     }
 }

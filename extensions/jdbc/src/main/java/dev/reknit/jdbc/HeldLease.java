@@ -3,8 +3,6 @@ package dev.reknit.jdbc;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.StoreLockedException;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,12 +16,14 @@ final class HeldLease implements AutoCloseable {
     private final String place;
     private final long id;
     private final long token;
+    private final WriteChain chain;
 
     private HeldLease(LeaseKeeper keeper, String place, Leases.Row row) {
         this.keeper = keeper;
         this.place = place;
         this.id = row.id();
         this.token = row.token();
+        this.chain = new WriteChain(keeper.leases(), row, place);
     }
 
     /**
@@ -83,24 +83,14 @@ final class HeldLease implements AutoCloseable {
         return token;
     }
 
-    /**
-     * Begins a transaction that writes: nobody else gets the lease before it has ended.
-     *
-     * @throws IOException if another process has it
-     */
-    void check(Connection connection) throws SQLException, IOException {
-        Leases leases = keeper.leases();
-        if (!leases.isHeld(connection, id, token)) {
-            throw new IOException("the store is open in another process now, " + leases.holder(connection, id)
-                    + ", which took it when this one had not renewed its lease for "
-                    + TimeUnit.MILLISECONDS.toSeconds(keeper.millis())
-                    + " s. Let only one of them run, or make the lease longer if this one was only slow");
-        }
+    WriteChain chain() {
+        return chain;
     }
 
     /** Lets the next one in; does nothing the second time. */
     @Override
     public void close() throws IOException {
+        chain.close();
         keeper.release(this);
     }
 }

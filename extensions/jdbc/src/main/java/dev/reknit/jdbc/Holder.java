@@ -3,6 +3,7 @@ package dev.reknit.jdbc;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -16,8 +17,6 @@ import java.util.UUID;
  * @param process for other processes: what tells the machine, the number of the process there, the copy of this class, and the one time that it took the lease
  */
 record Holder(String words, String process) {
-    static final Holder NOBODY = new Holder("", "");
-
     private static final String HERE = UUID.randomUUID().toString();
     private static final String MACHINE = machine();
     private static final String SELF = describe();
@@ -59,16 +58,39 @@ record Holder(String words, String process) {
         return process.contains(" " + HERE + " ");
     }
 
-    /** Whether it is a process of this machine that has ended. One that nobody has waited for has a number still, and no command. */
+    /** Whether both stand for the same acquisition. A holder may append to its {@code process} later. */
+    boolean is(Holder acquired) {
+        return process.startsWith(acquired.process);
+    }
+
+    /** Returns the form that no process takes for {@linkplain #isGone gone}, for a lease that outlasts its holder. */
+    Holder lasting() {
+        return new Holder(words, process + " lasting");
+    }
+
+    /** Whether it is a process of this machine that has certainly ended. In any doubt, its lease has to expire. */
     boolean isGone() {
         String[] parts = process.split(" ");
-        long self = ProcessHandle.current().pid();
-        if (parts.length != PARTS || !parts[0].equals(MACHINE) || parts[1].equals("" + self)) {
+        return parts.length == PARTS && parts[0].equals(MACHINE) && hasEnded(Path.of("/proc"), parts[1]);
+    }
+
+    /** A missing process proves nothing if {@code /proc} hides other users, or belongs to another PID namespace. */
+    static boolean hasEnded(Path proc, String pid) {
+        try {
+            if (!Files.readSymbolicLink(proc.resolve("self"))
+                    .toString()
+                    .equals("" + ProcessHandle.current().pid())) {
+                return false;
+            }
+            if (Files.notExists(proc.resolve(pid))) {
+                return !Files.readString(proc.resolve("self/mounts"), StandardCharsets.ISO_8859_1)
+                        .contains("hidepid=");
+            }
+            // The main thread can be a zombie while other threads still run.
+            String status = Files.readString(proc.resolve(pid).resolve("status"), StandardCharsets.ISO_8859_1);
+            return status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n");
+        } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }
-        return ProcessHandle.of(Long.parseLong(parts[1]))
-                .map(ProcessHandle::info)
-                .filter(each -> each.command().isPresent() || each.arguments().isPresent())
-                .isEmpty();
     }
 }

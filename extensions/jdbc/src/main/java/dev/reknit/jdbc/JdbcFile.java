@@ -41,7 +41,7 @@ final class JdbcFile implements DataFile {
         checkThere();
         long end = position + data.remaining();
         if (written < 0) {
-            written = folder.pieces().end(number);
+            written = folder.chain().read((connection, again) -> folder.pieces().end(connection, number));
         }
         if (position >= written && isZero(data)) {
             data.position(data.limit());
@@ -70,7 +70,8 @@ final class JdbcFile implements DataFile {
     public int read(long position, ByteBuffer into) throws IOException {
         int length = (int) Math.max(0, Math.min(into.remaining(), size - position));
         if (length > 0) {
-            into.put(folder.pieces().read(number, position, length));
+            into.put(folder.chain()
+                    .<byte[]>read((connection, again) -> folder.pieces().read(connection, number, position, length)));
         }
         checkThere();
         return length;
@@ -86,26 +87,22 @@ final class JdbcFile implements DataFile {
     public synchronized void force() throws IOException {
         if (size != savedSize) {
             long now = size;
-            folder.transact((connection, again) -> {
-                Pieces.execute(
-                        connection,
-                        "update reknit_file set size = ? where folder = ? and file = ?",
-                        now,
-                        folder.pieces().folder(),
-                        number);
-                return true;
-            });
+            folder.chain()
+                    .change(connection -> Sql.update(
+                            connection,
+                            "update reknit_file set size = ? where folder = ? and file = ?",
+                            now,
+                            folder.pieces().folder(),
+                            number));
             savedSize = now;
         }
+        folder.sync();
     }
 
     @Override
     public synchronized void truncate(long bytes) throws IOException {
         if (bytes < size) {
-            folder.transact((connection, again) -> {
-                folder.pieces().cut(connection, number, bytes);
-                return true;
-            });
+            folder.chain().change(connection -> folder.pieces().cut(connection, number, bytes));
             size = bytes;
             written = Math.min(written, bytes);
         }

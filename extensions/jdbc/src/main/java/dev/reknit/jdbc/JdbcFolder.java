@@ -1,27 +1,25 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.runtime.store.DataFile;
-import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.RemoteFolder;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder in a database, held by a lease. Each write is a transaction, which is committed only if the lease is still held. So what another process
- * finds there when it has taken the lease is all there will be of this one.
- *
- * <p>Nobody else writes meanwhile, so which files there are is known without asking.
+ * A folder in a database, held by a lease. All writes go through a {@link WriteChain}. No other process writes
+ * meanwhile, so the list of files is kept in memory.
  */
-final class JdbcFolder implements Folder {
+final class JdbcFolder implements RemoteFolder {
     private static final int BITS_OF_A_PIECE = 32;
 
     private final String place;
@@ -38,7 +36,7 @@ final class JdbcFolder implements Folder {
         this.place = place;
         this.database = database;
         this.lease = lease;
-        this.pieces = new Pieces(database, lease.id());
+        this.pieces = new Pieces(lease.id());
         this.lastPiece = new AtomicLong(lease.token() << BITS_OF_A_PIECE);
     }
 
@@ -60,7 +58,7 @@ final class JdbcFolder implements Folder {
     private static void checkIsNotShared(Database database, String name) {
         boolean checked = false;
         try {
-            if (database.hasTables() && !ObjectName.all(database, name).isEmpty()) {
+            if (database.has(Table.LEASE) && !ObjectName.all(database, name).isEmpty()) {
                 throw new StoreException(
                         "The store " + name + " in " + database + " is shared by several processes. Set"
                                 + " reknit.store.<name>.shared = on here, too, or give this store another name there",
@@ -86,7 +84,7 @@ final class JdbcFolder implements Folder {
         JdbcFolder opened = null;
         HeldLease lease = null;
         try {
-            database.createTables();
+            database.require(Table.LEASE, Table.FILE, Table.PIECE);
             lease = HeldLease.take(keeper, name, place);
             JdbcFolder folder = new JdbcFolder(place, database, lease);
             folder.load();
@@ -117,7 +115,8 @@ final class JdbcFolder implements Folder {
     }
 
     private void load() throws IOException {
-        for (FileRow each : FileRow.all(database, lease.id())) {
+        List<FileRow> rows = chain().read((connection, again) -> FileRow.all(connection, lease.id()));
+        for (FileRow each : rows) {
             files.put(each.name(), new JdbcFile(this, each.number(), each.size(), -1));
             lastFile = Math.max(lastFile, each.number());
         }
@@ -127,12 +126,8 @@ final class JdbcFolder implements Folder {
         return pieces;
     }
 
-    /** Makes a transaction, if the folder is still held. */
-    <T> T transact(Database.Work<T> work) throws IOException {
-        return database.transact((connection, again) -> {
-            lease.check(connection);
-            return work.run(connection, again);
-        });
+    WriteChain chain() {
+        return lease.chain();
     }
 
     /**
@@ -142,16 +137,15 @@ final class JdbcFolder implements Folder {
      */
     void write(long file, long position, byte[] data, boolean isBehindAll) throws IOException {
         long number = lastPiece.incrementAndGet();
-        String append = database.dialect().append();
-        if (isBehindAll
-                && append != null
-                && pieces.isAppended(append, lease.id(), lease.token(), file, position, data, number)) {
+        if (isBehindAll && database.dialect() != Dialect.H2) {
+            chain().append(file, position, number, data);
             return;
         }
-        boolean isNew = isBehindAll && append == null;
-        transact((connection, again) -> {
-            pieces.write(connection, file, position, data, number, isNew && !again);
-            return true;
+        chain().change(connection -> {
+            if (!isBehindAll) {
+                pieces.clear(connection, file, position, position + data.length);
+            }
+            pieces.insert(connection, file, position, number, data);
         });
     }
 
@@ -161,18 +155,12 @@ final class JdbcFolder implements Folder {
             throw new FileAlreadyExistsException(name);
         }
         long number = ++lastFile;
-        transact((connection, again) -> {
-            if (again) {
-                remove(connection, number);
-            }
-            try (PreparedStatement insert = connection.prepareStatement(
-                    "insert into reknit_file (folder, file, name, size) values (?, ?, ?, 0)")) {
-                insert.setLong(1, lease.id());
-                insert.setLong(2, number);
-                insert.setString(3, name);
-                return insert.executeUpdate();
-            }
-        });
+        chain().change(connection -> Sql.update(
+                connection,
+                "insert into reknit_file (folder, file, name, size) values (?, ?, ?, 0)",
+                lease.id(),
+                number,
+                name));
         JdbcFile created = new JdbcFile(this, number, 0, 0);
         files.put(name, created);
         return created;
@@ -191,17 +179,16 @@ final class JdbcFolder implements Folder {
     public synchronized void rename(String from, String to) throws IOException {
         JdbcFile file = (JdbcFile) open(from);
         JdbcFile replaced = files.get(to);
-        transactWithout(replaced, (connection, again) -> {
+        transactWithout(replaced, connection -> {
             if (replaced != null) {
                 remove(connection, replaced.number());
             }
-            try (PreparedStatement update =
-                    connection.prepareStatement("update reknit_file set name = ? where folder = ? and file = ?")) {
-                update.setString(1, to);
-                update.setLong(2, lease.id());
-                update.setLong(3, file.number());
-                return update.executeUpdate();
-            }
+            Sql.update(
+                    connection,
+                    "update reknit_file set name = ? where folder = ? and file = ?",
+                    to,
+                    lease.id(),
+                    file.number());
         });
         files.remove(from);
         files.put(to, file);
@@ -210,21 +197,18 @@ final class JdbcFolder implements Folder {
     @Override
     public synchronized void delete(String name) throws IOException {
         JdbcFile file = (JdbcFile) open(name);
-        transactWithout(file, (connection, again) -> {
-            remove(connection, file.number());
-            return true;
-        });
+        transactWithout(file, connection -> remove(connection, file.number()));
         files.remove(name);
     }
 
     /** What a file had reads as zeros once it is deleted, so whoever reads is told before. */
-    private void transactWithout(@Nullable JdbcFile deleted, Database.Work<?> work) throws IOException {
+    private void transactWithout(@Nullable JdbcFile deleted, WriteChain.Change work) throws IOException {
         boolean done = false;
         try {
             if (deleted != null) {
                 deleted.setDeleted(true);
             }
-            Object unused = transact(work);
+            chain().change(work);
             done = true;
         } finally {
             if (deleted != null && !done) {
@@ -234,8 +218,8 @@ final class JdbcFolder implements Folder {
     }
 
     private void remove(Connection connection, long file) throws SQLException {
-        Pieces.execute(connection, "delete from reknit_piece where folder = ? and file = ?", lease.id(), file);
-        Pieces.execute(connection, "delete from reknit_file where folder = ? and file = ?", lease.id(), file);
+        Sql.update(connection, "delete from reknit_piece where folder = ? and file = ?", lease.id(), file);
+        Sql.update(connection, "delete from reknit_file where folder = ? and file = ?", lease.id(), file);
     }
 
     @Override
@@ -243,9 +227,25 @@ final class JdbcFolder implements Folder {
         return new ArrayList<>(files.keySet());
     }
 
-    /** All that was done is committed. */
     @Override
-    public void sync() {}
+    public void sync() throws IOException {
+        chain().checkAvailable();
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return chain().outage();
+    }
+
+    @Override
+    public void onFailure(Consumer<IOException> listener) {
+        chain().onFailure(listener);
+    }
+
+    @Override
+    public void failOnOutage() {
+        chain().failOnOutage();
+    }
 
     @Override
     public void close() throws IOException {

@@ -10,7 +10,6 @@ import java.sql.Driver;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 
 /**
  * Finds stores by the url of their database, and their names behind {@code #}.
@@ -30,8 +29,8 @@ public final class JdbcFolderLocator implements FolderLocator {
 
     @Override
     public List<Held> held(String place) {
-        try (Database database = connect(place)) {
-            return database.hasTables() ? new Leases(database).held() : List.of();
+        try (Database database = connect(place).allowingStandby()) {
+            return database.has(Table.LEASE) ? new Leases(database).held() : List.of();
         } catch (IOException e) {
             throw new StoreException(
                     "Cannot read who has what in " + Places.of(place) + ": " + e.getMessage() + ".", e);
@@ -42,8 +41,8 @@ public final class JdbcFolderLocator implements FolderLocator {
     public Map<Member, String> objects(String place) {
         String url = place.replaceFirst("#.*$", "");
         Map<Member, String> objects = new LinkedHashMap<>();
-        try (Database database = connect(place)) {
-            if (database.hasTables()) {
+        try (Database database = connect(place).allowingStandby()) {
+            if (database.has(Table.LEASE)) {
                 for (ObjectName each : ObjectName.all(database, name(place))) {
                     objects.put(each.object(), url + "#" + each.text());
                 }
@@ -56,7 +55,7 @@ public final class JdbcFolderLocator implements FolderLocator {
 
     @Override
     public Folder look(String place) {
-        return JdbcFolderView.of(connect(place), name(place));
+        return JdbcFolderView.of(connect(place).allowingStandby(), name(place));
     }
 
     @Override
@@ -74,8 +73,8 @@ public final class JdbcFolderLocator implements FolderLocator {
     private static boolean isObject(Database database, String name) {
         boolean known = false;
         try {
-            boolean is = database.hasTables()
-                    && database.transact((connection, again) -> Pieces.number(
+            boolean is = database.has(Table.LEASE)
+                    && database.transact((connection, again) -> Sql.number(
                                     connection,
                                     "select count(*) from reknit_lease where name = ?",
                                     ObjectName.PREFIX + name)
@@ -105,7 +104,6 @@ public final class JdbcFolderLocator implements FolderLocator {
             throw new StoreException(
                     "Cannot connect to " + Places.of(url) + ": " + Drivers.missing(drivers, url, ""), null);
         }
-        return Database.open(
-                new OwnConnections(driver, url, new Properties()), Places.of(url), JdbcStore.PATIENCE.toMillis());
+        return JdbcStore.connect(driver, url);
     }
 }

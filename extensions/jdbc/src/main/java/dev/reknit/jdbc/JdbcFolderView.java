@@ -21,7 +21,7 @@ final class JdbcFolderView extends ReadFolder {
     private JdbcFolderView(String place, Database database, long folder) {
         this.place = place;
         this.database = database;
-        this.pieces = new Pieces(database, folder);
+        this.pieces = new Pieces(folder);
     }
 
     /**
@@ -33,8 +33,8 @@ final class JdbcFolderView extends ReadFolder {
         String place = database + "#" + name;
         JdbcFolderView found = null;
         try {
-            long folder = database.hasTables()
-                    ? database.transact((connection, again) -> Pieces.number(
+            long folder = database.has(Table.PIECE)
+                    ? database.transact((connection, again) -> Sql.number(
                             connection,
                             "select id from reknit_lease where name = ? or name = ?",
                             JdbcFolder.prefixed(name),
@@ -56,7 +56,7 @@ final class JdbcFolderView extends ReadFolder {
     }
 
     private static String instead(Database database) throws IOException {
-        List<String> names = database.hasTables() ? names(database) : List.of();
+        List<String> names = database.has(Table.PIECE) ? names(database) : List.of();
         return names.isEmpty() ? " There is none at all." : " There are: " + String.join(", ", names) + ".";
     }
 
@@ -78,18 +78,20 @@ final class JdbcFolderView extends ReadFolder {
 
     @Override
     public List<String> list() throws IOException {
-        return FileRow.all(database, pieces.folder()).stream()
-                .map(FileRow::name)
-                .toList();
+        return rows().stream().map(FileRow::name).toList();
     }
 
     @Override
     public DataFile open(String name) throws IOException {
-        return new File(pieces, row(name));
+        return new File(row(name));
+    }
+
+    private List<FileRow> rows() throws IOException {
+        return database.execute((connection, again) -> FileRow.all(connection, pieces.folder()));
     }
 
     private FileRow row(String name) throws IOException {
-        return FileRow.all(database, pieces.folder()).stream()
+        return rows().stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new NoSuchFileException(name));
@@ -105,12 +107,10 @@ final class JdbcFolderView extends ReadFolder {
         return place;
     }
 
-    private static final class File extends ReadFile {
-        private final Pieces pieces;
+    private final class File extends ReadFile {
         private final FileRow row;
 
-        File(Pieces pieces, FileRow row) {
-            this.pieces = pieces;
+        File(FileRow row) {
             this.row = row;
         }
 
@@ -119,8 +119,9 @@ final class JdbcFolderView extends ReadFolder {
         public int read(long position, ByteBuffer into) throws IOException {
             int length = (int) Math.max(0, Math.min(into.remaining(), row.size() - position));
             if (length > 0) {
-                into.put(pieces.read(row.number(), position, length));
-                if (!pieces.isThere(row.number())) {
+                into.put(database.<byte[]>execute(
+                        (connection, again) -> pieces.read(connection, row.number(), position, length)));
+                if (!database.<Boolean>execute((connection, again) -> pieces.isThere(connection, row.number()))) {
                     throw new NoSuchFileException(row.name());
                 }
             }

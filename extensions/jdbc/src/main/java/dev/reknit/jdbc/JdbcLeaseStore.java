@@ -1,41 +1,44 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.internal.IdleSweep;
 import dev.reknit.runtime.lock.LeaseStore;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Locks and leaders as rows of a database, by its time. */
+/** Keeps locks and leaderships as rows of a database. Connects, and creates its table, at the first request. */
 final class JdbcLeaseStore implements LeaseStore {
-    /** The part of a lease's length that an answer may take; a renewal that takes longer is none. */
-    private static final int PATIENCE = 5;
+    /** The time that a request gets even if its caller does not want to wait for the lock. */
+    private static final long MIN_TIMEOUT_MILLIS = 1_000;
+
+    /** The same before the driver is loaded and the table exists. */
+    private static final long FIRST_TIMEOUT_MILLIS = 10_000;
+
+    private static final long MAX_TIMEOUT_MILLIS = 5_000;
 
     private final Database database;
     private final Leases leases;
     private final Duration length;
+    private final long timeoutMillis;
+    private final IdleSweep sweep = new IdleSweep(this::deleteIdle);
+    private final Map<Grant, Leases.Row> held = new ConcurrentHashMap<>();
+    private final AtomicLong highest = new AtomicLong();
 
-    private JdbcLeaseStore(Database database, Duration length) {
-        this.database = database;
-        this.leases = new Leases(database);
+    /** The highest token before the last failure, which a failover may have lost. */
+    private volatile long floor;
+
+    private record Grant(String name, long token) {}
+
+    /** The store closes the database. */
+    JdbcLeaseStore(Database database, Duration length) {
+        this.timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, length.toMillis() / 2));
+        this.database = database.forLease(length.toMillis());
+        this.leases = new Leases(this.database);
         this.length = length;
-    }
-
-    static JdbcLeaseStore open(Connections connections, String place, Duration length) {
-        return open(Database.open(connections, place, length.toMillis() / PATIENCE), length);
-    }
-
-    /**
-     * The same with a database that is connected.
-     *
-     * @param database belongs to the store from now on, or is closed if that has no tables and cannot have any
-     */
-    static JdbcLeaseStore open(Database database, Duration length) {
-        try {
-            database.createTables();
-            return new JdbcLeaseStore(database, length);
-        } catch (IOException e) {
-            database.close();
-            throw new IllegalStateException("the locks in " + database + " cannot be used: " + e.getMessage(), e);
-        }
     }
 
     @Override
@@ -48,49 +51,116 @@ final class JdbcLeaseStore implements LeaseStore {
         return take(name, 0);
     }
 
-    /** A process of this machine that has ended is not waited for. */
     @Override
     public Answer take(String name, long above) {
-        return attempt(() -> {
-            Holder self = Holder.ofThisProcess();
-            long token = leases.takeFree(name, self, length.toMillis(), above);
-            if (token != 0) {
-                return new Answer(token, self.words());
-            }
-            Leases.Row row = leases.take(name, self, length.toMillis(), -1, above);
-            if (!row.holder().equals(self) && row.holder().isGone()) {
-                row = leases.take(name, self, length.toMillis(), row.token(), above);
-            }
-            return new Answer(
-                    row.holder().equals(self) ? row.token() : 0, row.holder().words());
+        return take(name, above, highest.get() == 0 ? FIRST_TIMEOUT_MILLIS : timeoutMillis);
+    }
+
+    @Override
+    public Answer take(String name, long above, Duration timeout) {
+        long millis = timeout.toMillis();
+        return highest.get() == 0 && millis < MIN_TIMEOUT_MILLIS / 2
+                ? take(name, above)
+                : take(name, above, Math.max(MIN_TIMEOUT_MILLIS, Math.min(millis, timeoutMillis)));
+    }
+
+    private Answer take(String name, long above, long millis) {
+        Holder self = Holder.ofThisProcess();
+        Leases.Row row = run(millis, (connection, again) -> {
+            database.require(connection, Table.LEASE);
+            long least = Math.max(above, floor);
+            Leases.Row found = leases.take(connection, name, self, length.toMillis(), -1, least);
+            return !found.holder().isHere() && found.holder().isGone()
+                    ? leases.take(connection, name, self, length.toMillis(), found.token(), least)
+                    : found;
         });
+        highest.accumulateAndGet(row.token(), Math::max);
+        if (!row.holder().is(self)) {
+            return new Answer(0, row.holder().words());
+        }
+        held.put(new Grant(name, row.token()), row);
+        return new Answer(row.token(), self.words());
     }
 
     @Override
     public boolean renew(String name, long token) {
-        return attempt(() -> leases.renew(name, token, length.toMillis()));
+        return renew(name, token, Duration.ZERO);
+    }
+
+    @Override
+    public boolean renew(String name, long token, Duration minHold) {
+        Leases.Row row = held.get(new Grant(name, token));
+        return row != null
+                && run(
+                        timeoutMillis,
+                        (connection, again) -> leases.set(
+                                connection,
+                                row,
+                                "process = ?, expires = greatest(expires, " + database.now() + " + ?)",
+                                (minHold.isZero() ? row.holder() : row.holder().lasting()).process(),
+                                Math.max(length.toMillis(), minHold.toMillis())));
     }
 
     @Override
     public void release(String name, long token) {
-        boolean unused = attempt(() -> leases.release(name, token));
+        boolean unused = release(name, token, Duration.ZERO);
     }
 
-    @FunctionalInterface
-    private interface Question<T> {
-        T ask() throws IOException;
+    @Override
+    public boolean release(String name, long token, Duration minHold) {
+        Leases.Row row = held.remove(new Grant(name, token));
+        sweep.nameReleased();
+        return row != null
+                && run(timeoutMillis, (connection, again) -> {
+                    boolean released = minHold.isZero()
+                            ? leases.set(connection, row, "expires = 0")
+                            : leases.set(
+                                    connection,
+                                    row,
+                                    "process = ?, expires = " + database.now() + " + ?",
+                                    row.holder().lasting().process(),
+                                    minHold.toMillis());
+                    return released || (again && wasReleased(connection, row));
+                });
     }
 
-    private <T> T attempt(Question<T> question) {
+    /** Whether an earlier attempt has succeeded. A later holder is taken as evidence that it has. */
+    private boolean wasReleased(Connection connection, Leases.Row lease) throws SQLException {
+        Leases.Row current = leases.find(connection, lease.id());
+        return current != null && (current.holder().is(lease.holder()) || current.token() > lease.token());
+    }
+
+    /** Deletes the rows of idle locks. */
+    void deleteIdle() throws IOException {
+        leases.deleteIdleLocks(IdleSweep.IDLE_MILLIS);
+    }
+
+    private <T> T run(long millis, Database.Work<T> work) {
         try {
-            return question.ask();
+            return database.within(millis).execute((connection, again) -> {
+                if (again) {
+                    floor = highest.get();
+                }
+                return work.run(connection, again);
+            });
         } catch (IOException e) {
+            floor = highest.get();
+            if (highest.get() == 0 && e.getCause() instanceof SQLException sql && !SqlAdvice.isPassing(sql)) {
+                throw new IllegalArgumentException(
+                        "the locks in " + database + " cannot be used: " + e.getMessage(), e);
+            }
             throw new IllegalStateException("the locks in " + database + " cannot be reached: " + e.getMessage(), e);
         }
     }
 
     @Override
     public void close() {
+        sweep.close();
         database.close();
+    }
+
+    @Override
+    public String toString() {
+        return database.toString();
     }
 }

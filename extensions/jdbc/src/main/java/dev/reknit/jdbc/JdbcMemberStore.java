@@ -1,13 +1,13 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.runtime.quorum.MemberStore;
+import dev.reknit.runtime.quorum.Quorum;
 import java.io.IOException;
 import java.sql.Driver;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * is tried again here: the quorum goes on with the others.
  */
 final class JdbcMemberStore implements MemberStore {
-    private static final String DUPLICATE_KEY = "23505";
-
     private final Driver driver;
     private final String url;
     private @Nullable Database database;
@@ -28,15 +26,14 @@ final class JdbcMemberStore implements MemberStore {
 
     private synchronized Database database() {
         if (database == null) {
-            database = Database.open(new OwnConnections(driver, url, new Properties()), Places.of(url), 0);
+            database = JdbcStore.connect(driver, url).once(Quorum.PATIENCE.toMillis());
         }
         return database;
     }
 
     @Override
     public void prepare() throws IOException {
-        database()
-                .createTable("create table if not exists reknit_quorum (cell bigint primary key, data bytea not null)");
+        database().require(Table.QUORUM);
     }
 
     @Override
@@ -62,7 +59,7 @@ final class JdbcMemberStore implements MemberStore {
     public boolean replace(long cell, byte @Nullable [] expected, byte[] next) throws IOException {
         String safely = "(" + database().dialect().locking() + ") is not null";
         String sql = expected == null
-                ? "insert into reknit_quorum (data, cell) select cast(? as bytea), cast(? as bigint) where " + safely
+                ? "insert into reknit_quorum (data, cell) values (?, ? + case when " + safely + " then 0 end)"
                 : "update reknit_quorum set data = ? where cell = ? and data = ? and " + safely;
         return database().execute((connection, again) -> {
             try (PreparedStatement change = connection.prepareStatement(sql)) {
@@ -73,7 +70,7 @@ final class JdbcMemberStore implements MemberStore {
                 }
                 return change.executeUpdate() == 1;
             } catch (SQLException e) {
-                if (DUPLICATE_KEY.equals(e.getSQLState())) {
+                if (SqlAdvice.isDuplicateKey(e)) {
                     return false;
                 }
                 throw e;
@@ -84,7 +81,7 @@ final class JdbcMemberStore implements MemberStore {
     @Override
     public long millis() throws IOException {
         String sql = "select " + database().dialect().now();
-        return database().execute((connection, again) -> Pieces.number(connection, sql));
+        return database().execute((connection, again) -> Sql.number(connection, sql));
     }
 
     @Override

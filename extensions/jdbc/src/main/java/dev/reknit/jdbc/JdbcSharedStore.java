@@ -34,14 +34,14 @@ final class JdbcSharedStore implements SharedStore {
     static JdbcSharedStore open(Database database, String name, long leaseMillis, FolderStoreSettings settings) {
         JdbcSharedStore opened = null;
         try {
-            database.createTables();
+            database.require(Table.LEASE, Table.FILE, Table.PIECE);
             if (ObjectName.isOneFolder(database, name)) {
                 throw new StoreException(
-                        "The store " + name + " in " + database + " was begun by one process for itself, and cannot be"
-                                + " shared. Take out reknit.store.<name>.shared, or give this store another name there",
+                        "The store " + name + " in " + database + " was created for a single process, and cannot be"
+                                + " shared. Remove reknit.store.<name>.shared, or give this store another name there",
                         null);
             }
-            LeaseKeeper keeper = new LeaseKeeper(new Leases(database.withoutClosing()), leaseMillis);
+            LeaseKeeper keeper = new LeaseKeeper(new Leases(database), leaseMillis);
             opened = new JdbcSharedStore(database, name, keeper, settings);
             return opened;
         } catch (IOException e) {
@@ -62,7 +62,7 @@ final class JdbcSharedStore implements SharedStore {
     }
 
     private JdbcFolder folder(ObjectName object) {
-        return JdbcFolder.open(database.withoutClosing(), keeper, object.ofLease(), database + "#" + object.text());
+        return JdbcFolder.open(database.retain(), keeper, object.ofLease(), database + "#" + object.text());
     }
 
     /** What an object has under a former name goes on under its own. If it has something under both, neither goes on from the other. */
@@ -81,7 +81,7 @@ final class JdbcSharedStore implements SharedStore {
     }
 
     private static boolean isThere(Connection connection, ObjectName object) throws SQLException {
-        return Pieces.number(connection, "select count(*) from reknit_lease where name = ?", object.ofLease()) > 0;
+        return Sql.number(connection, "select count(*) from reknit_lease where name = ?", object.ofLease()) > 0;
     }
 
     private static void rename(Connection connection, ObjectName from, ObjectName to) throws SQLException {

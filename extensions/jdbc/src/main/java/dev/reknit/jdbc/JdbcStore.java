@@ -1,18 +1,16 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
-import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
-import java.io.IOException;
-import java.sql.Connection;
-import java.sql.SQLException;
+import java.sql.Driver;
 import java.time.Duration;
 import javax.sql.DataSource;
 
 /**
- * Opens stores in databases that the application connects to.
+ * Opens stores on a data source without configuration. For a configured or shared store, see {@link DataSources}.
  *
  * <pre>{@code
  * Stores.of(Environment.current()).bind("default", JdbcStore.open(dataSource, "shop", FolderStoreSettings.DEFAULTS));
@@ -26,37 +24,56 @@ public final class JdbcStore {
 
     private JdbcStore() {}
 
+    /** Opens or creates a store with a lease of 10 seconds and a timeout of 30 seconds. */
+    public static Store open(DataSource dataSource, String name, FolderStoreSettings settings) {
+        return open(dataSource, name, settings, LEASE, PATIENCE);
+    }
+
     /**
-     * Opens a store, or begins one.
+     * Opens or creates a store.
      *
-     * @param dataSource usually a pool; the store keeps one of its connections until it is closed
+     * @param dataSource usually a pool; one of its connections is kept until the store is closed
      * @param name of the store in the database
+     * @param lease how long another process waits for the store after this one has crashed, 1 s to 1 h
+     * @param timeout how long a call waits for an unavailable database, 1 s to 1 h
      * @throws dev.reknit.runtime.store.StoreLockedException if another process has it open
      * @throws StoreException if it cannot be opened
      */
-    public static Store open(DataSource dataSource, String name, FolderStoreSettings settings) {
-        DataSource pool = dataSource instanceof AtomicDataSource joined ? joined.target() : dataSource;
-        Database database = Database.open(new ReservedConnection(pool), place(pool), PATIENCE.toMillis());
-        return FolderStore.open(JdbcFolder.open(database, name, LEASE.toMillis()), settings);
+    public static Store open(
+            DataSource dataSource, String name, FolderStoreSettings settings, Duration lease, Duration timeout) {
+        long leaseMillis = millis("lease", lease);
+        long timeoutMillis = millis("timeout", timeout);
+        Connections connections = DataSources.of(Environment.current()).connections(dataSource);
+        Database database = connect(connections, timeoutMillis).forLease(leaseMillis);
+        return FolderStore.open(JdbcFolder.open(database, name, leaseMillis), settings);
     }
 
-    /** Connects to a database of the application. */
-    static Database connect(DataSource dataSource) {
-        return Database.open(new PooledConnections(dataSource), place(dataSource), PATIENCE.toMillis());
-    }
-
-    private static String place(DataSource dataSource) {
-        try {
-            return IoThread.call(() -> {
-                try (Connection connection = dataSource.getConnection()) {
-                    String url = connection.getMetaData().getURL();
-                    return url == null ? "the database" : Places.of(url);
-                } catch (SQLException e) {
-                    throw new IOException(SqlAdvice.on(e), e);
-                }
-            });
-        } catch (IOException e) {
-            throw new StoreException("Cannot connect to the database: " + e.getMessage() + ".", e.getCause());
+    static long millis(String name, Duration value) {
+        if (value.compareTo(SHORTEST) < 0 || value.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException(name + " = " + value + "; allowed: 1s to 1h");
         }
+        return value.toMillis();
+    }
+
+    /** Connects to a database of the application, without keeping a connection. */
+    static Database connect(DataSource dataSource) {
+        return connect(Connections.borrowed(dataSource), PATIENCE.toMillis());
+    }
+
+    private static Database connect(Connections connections, long timeoutMillis) {
+        return Database.of(
+                        connections, null, timeoutMillis, Thread.currentThread().getContextClassLoader())
+                .connect();
+    }
+
+    /** Connects to a URL that includes the credentials. */
+    static Database connect(Driver driver, String url) {
+        DriverConnector connector = new DriverConnector(driver, url, "", "");
+        return Database.of(
+                        Connections.own(connector),
+                        connector.place(),
+                        PATIENCE.toMillis(),
+                        driver.getClass().getClassLoader())
+                .connect();
     }
 }

@@ -6,8 +6,8 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +17,8 @@ final class LeaseKeeper {
 
     /** How long the next process waits for one that has ended in good order, though its stores were open to the last. */
     private static final long LAST_MILLIS = 1_500;
+
+    private static final long RELEASE_MILLIS = 3_000;
 
     private final Leases leases;
     private volatile long millis;
@@ -52,15 +54,21 @@ final class LeaseKeeper {
         }
     }
 
-    /** Waits for a renewal that goes on, and lets the next one have the lease. */
-    synchronized void release(HeldLease lease) throws IOException {
-        if (held.remove(lease.id(), lease)) {
-            if (held.isEmpty()) {
-                stop();
-                beToldNoMore();
-            }
-            leases.release(lease.id(), lease.token());
+    /** Stops renewing a lease, and frees it. */
+    void release(HeldLease lease) throws IOException {
+        if (remove(lease)) {
+            new Leases(leases.database().within(RELEASE_MILLIS))
+                    .release(lease.chain().last().lease());
         }
+    }
+
+    private synchronized boolean remove(HeldLease lease) {
+        boolean removed = held.remove(lease.id(), lease);
+        if (held.isEmpty()) {
+            stop();
+            beToldNoMore();
+        }
+        return removed;
     }
 
     private void beTold() {
@@ -84,36 +92,40 @@ final class LeaseKeeper {
     }
 
     /** The program ends. It may write until it is gone, and then the next one shall not wait long. */
-    synchronized void end() {
-        stop();
+    void end() {
         millis = Math.min(millis, LAST_MILLIS);
-        renew();
-    }
-
-    private void renewLater() {
-        long third = TimeUnit.MILLISECONDS.toNanos(millis) / RENEWALS;
-        next = leases.database().environment().scheduler().schedule(third, this::renew);
-    }
-
-    /** What does not work now may work the next time, and as long as nobody else wants a lease, nothing is lost. */
-    private synchronized void renew() {
-        next = null;
         try {
-            Set<Long> lost = leases.renew(held.values(), millis);
-            for (long each : lost) {
-                HeldLease lease = held.remove(each);
-                if (lease != null) {
-                    publish(StoreCode.DATABASE_LEASE_LOST.at(lease.place(), leases.holder(each)));
-                }
-            }
+            new Leases(leases.database().within(LAST_MILLIS)).renew(working(), millis);
+        } catch (IOException unreachable) {
+            // They expire by themselves.
+        }
+        renewLater();
+    }
+
+    private synchronized List<HeldLease> working() {
+        return held.values().stream().filter(each -> !each.chain().hasFailed()).toList();
+    }
+
+    private synchronized void renewLater() {
+        stop();
+        if (!working().isEmpty()) {
+            long third = TimeUnit.MILLISECONDS.toNanos(millis) / RENEWALS;
+            next = leases.database().environment().scheduler().schedule(third, this::renew);
+        }
+    }
+
+    /** Also notices an outage or a failover while no store writes. An expired lease is still good if nobody took it. */
+    private void renew() {
+        List<HeldLease> all = working();
+        try {
+            leases.renew(all, millis);
         } catch (IOException | RuntimeException e) {
-            held.values().stream()
+            all.stream()
                     .findFirst()
                     .ifPresent(each -> publish(StoreCode.DATABASE_LEASE_RENEWAL_FAILED.at(each.place(), e)));
+            all.forEach(each -> each.chain().suspend(e));
         }
-        if (!held.isEmpty()) {
-            renewLater();
-        }
+        renewLater();
     }
 
     private void publish(StoreEvent event) {

@@ -3,26 +3,29 @@ package dev.reknit.jdbc;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.FolderLocator.Held;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds what, for how long and with which token, by the time of the database. A lease is a row. Each new holder gets a higher token; each of
- * its writes checks that this is still the one, so that one that was paused and lost its lease does no harm.
+ * The rows of {@code reknit_lease}: who holds a name, with which fencing token, and until when by the server's clock.
+ * Locks take only conditional single statements, so a paused process blocks nobody.
  */
 record Leases(Database database) {
-    /** How the names of locks and leaders begin, whose tokens {@linkplain LeaseStore#nextToken keep up with the time}. */
+    /** Begins the names of locks and leaders, whose tokens {@linkplain LeaseStore#nextToken follow the clock}. */
     private static final String LOCKS = "l";
+
+    /** The row whose token is at least that of every deleted lock. */
+    private static final String FLOOR = "floor";
+
+    private static final int MAX_MYSQL_NAME_BYTES = 3_000;
+    private static final int SWEEP_BATCH = 500;
 
     /**
      * A lease as it was looked at.
@@ -31,11 +34,7 @@ record Leases(Database database) {
      * @param expires when it ends, in ms since 1970
      * @param now the time of the database when it was looked at
      */
-    record Row(long id, long token, Holder holder, long expires, long now) {
-        boolean isFree() {
-            return expires <= now;
-        }
-    }
+    record Row(long id, long token, Holder holder, long expires, long now) {}
 
     /**
      * Takes a lease if it is free.
@@ -45,72 +44,80 @@ record Leases(Database database) {
      * @return the lease as it is now, with whoever holds it
      */
     Row take(String name, Holder who, long millis, long replacing) throws IOException {
-        return take(name, who, millis, replacing, 0);
-    }
-
-    /** The same for a lock or lead, with a token above another. */
-    Row take(String name, Holder who, long millis, long replacing, long above) throws IOException {
         return database.transact((connection, again) -> {
-            Row row = lock(connection, name);
-            if (row.holder().process().equals(who.process()) || !row.isFree() && row.token() != replacing) {
-                return row;
-            }
-            long expires = row.now() + millis;
-            long token = name.startsWith(LOCKS) ? LeaseStore.nextToken(row.token(), above, row.now()) : row.token() + 1;
-            write(connection, row.id(), token, who, expires);
-            return new Row(row.id(), token, who, expires, row.now());
+            // Unlike an update, this waits for every kind of lock by which the previous holder fences a write.
+            Sql.number(connection, "select id from reknit_lease where name = ? and " + durably() + " for update", name);
+            return take(connection, name, who, millis, replacing, 0);
         });
     }
 
-    /**
-     * Takes a lock by one statement, if its row is there and free, as it mostly is.
-     *
-     * @return the token; 0 if {@link #take} has to tell
-     */
-    long takeFree(String name, Holder who, long millis, long above) throws IOException {
-        Dialect dialect = database.dialect();
-        String sql = "update reknit_lease set token = greatest(token + 1, ?, " + dialect.now()
-                + "), holder = ?, process = ?, expires = " + dialect.now() + " + " + millis
-                + " where name = ? and expires <= " + dialect.now() + " and " + dialect.locking() + " is not null";
-        return database.execute((connection, again) -> {
-            try (PreparedStatement update = connection.prepareStatement(sql, new String[] {"token"})) {
-                update.setLong(1, above + 1);
-                update.setString(2, who.words());
-                update.setString(3, who.process());
-                update.setString(4, name);
-                update.executeUpdate();
-                try (ResultSet rows = update.getGeneratedKeys()) {
-                    return rows.next() ? rows.getLong(1) : 0L;
-                }
-            }
-        });
-    }
-
-    private Row lock(Connection connection, String name) throws SQLException {
-        Row found = find(connection, name);
-        if (found == null) {
-            try (PreparedStatement insert = connection.prepareStatement(
-                    "insert into reknit_lease (name, token, holder, process, expires) values (?, 0, '', '', 0)")) {
-                insert.setString(1, name);
-                insert.executeUpdate();
-            }
-            found = find(connection, name);
+    /** The same on a connection, with a token above another. */
+    Row take(Connection connection, String name, Holder who, long millis, long replacing, long above)
+            throws SQLException {
+        String least = name.startsWith(LOCKS) ? database.now() : "0";
+        String expires = database.now() + " + " + millis;
+        Row row = write(
+                connection,
+                name,
+                "update reknit_lease set token = greatest(token + 1, ?, " + least + "), holder = ?, process = ?,"
+                        + " expires = " + expires + " where name = ? and (expires <= " + database.now()
+                        + " or token = ?) and " + durably(),
+                above + 1,
+                who.words(),
+                who.process(),
+                name,
+                replacing);
+        if (row == null) {
+            checkLength(name);
+            row = write(
+                    connection,
+                    name,
+                    "insert into reknit_lease (name, token, holder, process, expires) select ?, "
+                            + "greatest(coalesce(max(token), 0) + 1, ?, "
+                            + least + "), ?, ?, " + expires + " from reknit_lease where name = ? having " + durably(),
+                    name,
+                    above + 1,
+                    who.words(),
+                    who.process(),
+                    name.startsWith(LOCKS) ? FLOOR : name);
         }
-        if (found == null) {
+        if (row == null) {
             throw new SQLException("the row of " + name + " was deleted meanwhile", "40001");
         }
-        return found;
+        return row;
     }
 
-    private @Nullable Row find(Connection connection, String name) throws SQLException {
-        Dialect dialect = database.dialect();
-        try (PreparedStatement select = connection.prepareStatement("select id, token, holder, process, expires, "
-                + dialect.now() + ", " + dialect.locking() + " from reknit_lease where name = ? for update")) {
-            select.setString(1, name);
-            try (ResultSet rows = select.executeQuery()) {
-                return rows.next() ? row(rows) : null;
-            }
+    /** Outside of strict mode, MySQL would truncate it. */
+    private void checkLength(String name) throws SQLException {
+        int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+        if (database.dialect() == Dialect.MYSQL && bytes > MAX_MYSQL_NAME_BYTES) {
+            throw new SQLException("name and key have " + bytes + " bytes; allowed: " + MAX_MYSQL_NAME_BYTES, "22001");
         }
+    }
+
+    /** Runs a statement, and returns the row of a name as it is afterwards. */
+    private @Nullable Row write(Connection connection, String name, String sql, Object... parameters)
+            throws SQLException {
+        if (database.dialect() != Dialect.POSTGRESQL) {
+            Sql.update(connection, sql, parameters);
+            return find(connection, name);
+        }
+        Row written = Sql.first(connection, sql + " returning " + columns(), Leases::row, parameters);
+        return written != null ? written : find(connection, name);
+    }
+
+    @Nullable
+    Row find(Connection connection, String name) throws SQLException {
+        return Sql.first(connection, "select " + columns() + " from reknit_lease where name = ?", Leases::row, name);
+    }
+
+    @Nullable
+    Row find(Connection connection, long id) throws SQLException {
+        return Sql.first(connection, "select " + columns() + " from reknit_lease where id = ?", Leases::row, id);
+    }
+
+    private String columns() {
+        return "id, token, holder, process, expires, " + database.now();
     }
 
     private static Row row(ResultSet rows) throws SQLException {
@@ -118,119 +125,100 @@ record Leases(Database database) {
         return new Row(rows.getLong(1), rows.getLong(2), holder, rows.getLong(5), rows.getLong(6));
     }
 
-    private static void write(Connection connection, long id, long token, Holder who, long expires)
-            throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(
-                "update reknit_lease set token = ?, holder = ?, process = ?, expires = ? where id = ?")) {
-            update.setLong(1, token);
-            update.setString(2, who.words());
-            update.setString(3, who.process());
-            update.setLong(4, expires);
-            update.setLong(5, id);
-            update.executeUpdate();
+    private String durably() {
+        return database.dialect().locking() + " is not null";
+    }
+
+    /** Renews the leases of stores, and fails those whose lease or writes are lost. */
+    void renew(List<HeldLease> held, long millis) throws IOException {
+        String expires = "expires = " + database.now() + " + " + millis;
+        int[] counts = database.transact((connection, again) -> {
+            try (PreparedStatement update = connection.prepareStatement("update reknit_lease set " + expires
+                    + " where expires > 0 and " + LastWrite.CONDITION + " and " + durably())) {
+                for (HeldLease each : held) {
+                    Sql.bind(update, each.chain().last().parameters());
+                    update.addBatch();
+                }
+                return update.executeBatch();
+            }
+        });
+        for (int i = 0; i < counts.length; i++) {
+            WriteChain chain = held.get(i).chain();
+            if (counts[i] != 1) { // Usually a concurrent write has moved the chain on.
+                database.execute((connection, again) -> chain.verify(connection, chain.last())
+                        && set(connection, chain.last().lease(), expires));
+            }
         }
+    }
+
+    /** Frees a lease, unless another holder has it. */
+    void release(Row lease) throws IOException {
+        database.execute((connection, again) -> set(connection, lease, "expires = 0"));
     }
 
     /**
-     * Makes leases last longer. They may have expired, if nobody else has taken them.
+     * Updates the row of an acquisition. The token alone does not identify it after a failover, and a late renewal must
+     * not revive a released lease.
      *
-     * @return the numbers of those that are another's
+     * @return false if the lease was released, taken over or lost
      */
-    Set<Long> renew(Collection<HeldLease> held, long millis) throws IOException {
-        Dialect dialect = database.dialect();
-        return database.transact((connection, again) -> {
-            Set<Long> lost = new HashSet<>();
-            try (Statement settings = connection.createStatement();
-                    PreparedStatement update = connection.prepareStatement("update reknit_lease set expires = "
-                            + dialect.now() + " + " + millis + " where id = ? and token = ?")) {
-                boolean unused = settings.execute("select " + dialect.locking());
-                for (HeldLease each : held) {
-                    update.setLong(1, each.id());
-                    update.setLong(2, each.token());
-                    if (update.executeUpdate() == 0) {
-                        lost.add(each.id());
-                    }
+    boolean set(Connection connection, Row lease, String assignments, Object... values) throws SQLException {
+        String own = " where id = ? and token = ? and process like ? and expires > 0";
+        Object[] key = {lease.id(), lease.token(), lease.holder().process() + "%"};
+        Object[] all = Arrays.copyOf(values, values.length + key.length);
+        System.arraycopy(key, 0, all, values.length, key.length);
+        return Sql.update(connection, "update reknit_lease set " + assignments + own + " and " + durably(), all) > 0
+                // With useAffectedRows, MySQL does not count a row that stays the same.
+                || Sql.number(connection, "select count(*) from reknit_lease" + own, key) > 0;
+    }
+
+    /**
+     * Deletes the rows of locks that have been free and unused for some time. Their tokens are behind the clock, so even
+     * a version that does not know the floor continues above them. The floor covers a clock that is set back.
+     */
+    void deleteIdleLocks(long idleMillis) throws IOException {
+        String idle = " name like 'lock %' and token <= ? and expires <= ?";
+        boolean more = true;
+        while (more) {
+            more = database.execute((connection, again) -> {
+                long limit = Sql.number(connection, "select " + database.now()) - idleMillis;
+                List<String> ids = Sql.list(
+                        connection,
+                        "select id from reknit_lease where" + idle + " limit " + SWEEP_BATCH,
+                        row -> "" + row.getLong(1),
+                        limit,
+                        limit);
+                if (!ids.isEmpty()) {
+                    raiseFloor(connection, limit);
+                    Sql.update(
+                            connection,
+                            "delete from reknit_lease where id in (" + String.join(", ", ids) + ") and" + idle,
+                            limit,
+                            limit);
                 }
-            }
-            return lost;
-        });
-    }
-
-    /** The same for one of a name; false if it is another's. It is there after a crash of the database, for its holder counts on it. */
-    boolean renew(String name, long token, long millis) throws IOException {
-        return setExpiry(
-                name,
-                token,
-                database.dialect().now() + " + " + millis,
-                database.dialect().locking());
-    }
-
-    /** Lets the next one have the lease of a name; false if it is another's. If a crash of the database loses that, the lease expires. */
-    boolean release(String name, long token) throws IOException {
-        return setExpiry(name, token, "0", database.dialect().unforced());
-    }
-
-    /** Not of one that was given back: a renewal may have been under way then. */
-    private boolean setExpiry(String name, long token, String expression, String setting) throws IOException {
-        String sql = "update reknit_lease set expires = " + expression
-                + " where name = ? and token = ? and expires > 0 and " + setting + " is not null";
-        return database.execute((connection, again) -> {
-            try (PreparedStatement update = connection.prepareStatement(sql)) {
-                update.setString(1, name);
-                update.setLong(2, token);
-                return update.executeUpdate() > 0;
-            }
-        });
-    }
-
-    /** Lets the next one have a lease; does nothing if it is another's. */
-    void release(long id, long token) throws IOException {
-        database.transact((connection, again) -> {
-            Pieces.execute(connection, "update reknit_lease set expires = 0 where id = ? and token = ?", id, token);
-            return true;
-        });
-    }
-
-    /** Whether a token is still the one of its lease, which stays so until the transaction ends. */
-    boolean isHeld(Connection connection, long id, long token) throws SQLException {
-        Dialect dialect = database.dialect();
-        try (PreparedStatement select = connection.prepareStatement(
-                "select " + dialect.locking() + " from reknit_lease where id = ? and token = ? " + dialect.share())) {
-            select.setLong(1, id);
-            select.setLong(2, token);
-            try (ResultSet rows = select.executeQuery()) {
-                return rows.next();
-            }
+                return ids.size() == SWEEP_BATCH;
+            });
         }
     }
 
-    /** Those that somebody holds, by name. */
+    private void raiseFloor(Connection connection, long token) throws SQLException {
+        if (write(connection, FLOOR, "update reknit_lease set token = greatest(token, ?) where name = ?", token, FLOOR)
+                == null) {
+            Sql.update(
+                    connection,
+                    "insert into reknit_lease (name, token, holder, process, expires) values (?, ?, '', '', 0)",
+                    FLOOR,
+                    token);
+        }
+    }
+
+    /** Lists the leases that have not expired, by name. */
     List<Held> held() throws IOException {
-        return database.transact((connection, again) -> {
-            List<Held> held = new ArrayList<>();
-            try (Statement select = connection.createStatement();
-                    ResultSet rows = select.executeQuery("select name, token, holder, expires from reknit_lease"
-                            + " where expires > " + database.dialect().now() + " order by name")) {
-                while (rows.next()) {
-                    Instant until = Instant.ofEpochMilli(rows.getLong(4));
-                    held.add(new Held(rows.getString(1), rows.getLong(2), rows.getString(3), until));
-                }
-            }
-            return held;
-        });
-    }
-
-    /** Who holds a lease now, in words. */
-    String holder(long id) throws IOException {
-        return database.transact((connection, again) -> holder(connection, id));
-    }
-
-    String holder(Connection connection, long id) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("select holder from reknit_lease where id = ?")) {
-            select.setLong(1, id);
-            try (ResultSet rows = select.executeQuery()) {
-                return rows.next() ? rows.getString(1) : "nobody";
-            }
-        }
+        return database.execute((connection, again) -> Sql.list(
+                connection,
+                "select name, token, holder, expires from reknit_lease where expires > " + database.now()
+                        + " order by name",
+                row -> new Held(
+                        row.getString(1), row.getLong(2), row.getString(3), Instant.ofEpochMilli(row.getLong(4)))));
     }
 }

@@ -2,9 +2,6 @@ package dev.reknit.jdbc;
 
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.IOException;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -40,25 +37,16 @@ record ObjectName(String store, Member object) {
     /** The objects of a shared store; none if it is not one. */
     static List<ObjectName> all(Database database, String store) throws IOException {
         String prefix = PREFIX + escaped(store) + "/";
-        return database.transact((connection, again) -> {
-            List<ObjectName> all = new ArrayList<>();
-            try (PreparedStatement select = connection.prepareStatement(
-                    "select name from reknit_lease where substring(name from 1 for ?) = ? order by name")) {
-                select.setInt(1, prefix.length());
-                select.setString(2, prefix);
-                try (ResultSet rows = select.executeQuery()) {
-                    while (rows.next()) {
-                        all.add(parse(rows.getString(1).substring(PREFIX.length())));
-                    }
-                }
-            }
-            return all;
-        });
+        return database.execute((connection, again) -> Sql.list(
+                connection,
+                "select name from reknit_lease where name like ? escape '!' order by name",
+                row -> parse(row.getString(1).substring(PREFIX.length())),
+                prefix.replaceAll("[!%_]", "!$0") + "%"));
     }
 
     /** Whether a store has all of its objects in one folder. */
     static boolean isOneFolder(Database database, String store) throws IOException {
-        return database.transact((connection, again) -> Pieces.number(
+        return database.transact((connection, again) -> Sql.number(
                         connection,
                         "select count(*) from reknit_file where folder in (select id from reknit_lease where name = ?)",
                         JdbcFolder.prefixed(store))

@@ -4,7 +4,7 @@ import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.internal.Redaction;
 
-/** Where a database is, for messages and people: its url without the parameters, among which a password may be. */
+/** Names databases in messages: by the URL without its parameters, which may contain a password. */
 final class Places {
     private Places() {}
 

@@ -1,29 +1,34 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.internal.Redaction;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientException;
 import java.util.Set;
 
-/** What an error of a database means: whether it passes, and what somebody can do about it. */
+/** Classifies database errors, and describes them with a remedy. */
 final class SqlAdvice {
-    /** The classes of SQL states of connections that broke, conflicts with other transactions, and a lack of something. */
+    /** SQL state classes: connection, transaction conflict, resources, operator intervention. */
     private static final Set<String> PASSING_CLASSES = Set.of("08", "40", "53", "57");
 
     private static final Set<String> PASSING = Set.of(
-            "23505", // a key that is there: what was sent before the connection broke was committed after all
-            "25006", // no writing: this server is not the first one any more, or not yet
+            "25006", // read-only: the server is a standby
             "25P03", // the session was idle in a transaction for too long
-            "42P07", // somebody else creates the same table
-            "55P03", // somebody else has the lock
+            "42710", // another session is creating the table's row type
+            "42P07", // another session is creating the table
+            "55P03", // lock timeout
             "HYT00", // the same in H2
             "90067", // H2: the connection is broken
             "90098", // H2: the database was closed
             "90121"); // H2: the database is being closed
 
-    private static final String RIGHTS =
-            ". Grant the user select, insert, update and delete on the tables reknit_lease, reknit_file and reknit_piece;"
-                    + " and for the first start, usage and create on the schema";
+    /** MySQL's errors without a specific state: table full, lock timeout, read-only, killed, idle for too long. */
+    private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1020, 1114, 1205, 1290, 1317, 1836, 1927, 4031);
+
+    private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
+
+    private static final String RIGHTS = ". Grant the user select, insert, update and delete on the reknit_ tables."
+            + " If they are missing, create them with the DDL in the reknit-jdbc jar, or grant create on the schema";
 
     private static final String UNREACHABLE = ". Start the server, or correct the url";
 
@@ -35,7 +40,10 @@ final class SqlAdvice {
             if (each instanceof SQLTransientException || each instanceof SQLRecoverableException) {
                 return true;
             }
-            if (each instanceof SQLException sql && isPassing(state(sql))) {
+            if (each instanceof SQLException sql
+                    && (isPassing(state(sql))
+                            || isDuplicateKey(sql)
+                            || PASSING_IN_MYSQL.contains(sql.getErrorCode()))) {
                 return true;
             }
         }
@@ -44,6 +52,18 @@ final class SqlAdvice {
 
     private static boolean isPassing(String state) {
         return PASSING.contains(state) || PASSING_CLASSES.contains(state.substring(0, Math.min(2, state.length())));
+    }
+
+    /** Whether a key exists, because of a concurrent insert or of an attempt that committed after all. */
+    static boolean isDuplicateKey(SQLException failure) {
+        return state(failure).equals("23505") || failure.getErrorCode() == DUPLICATE_KEY_IN_MYSQL;
+    }
+
+    /** Whether the statement was at fault, and not the connection or the server that it leads to. */
+    static boolean leavesConnectionUsable(SQLException failure) {
+        return isDuplicateKey(failure)
+                || state(failure).startsWith("40")
+                || (state(failure).startsWith("42") && !state(failure).equals("42P05"));
     }
 
     /** Whether a table is not there. */
@@ -58,27 +78,29 @@ final class SqlAdvice {
 
     /** One or two sentences without the last full stop. */
     static String on(SQLException failure) {
-        return told(failure) + cure(state(failure));
+        return Redaction.of(summary(failure)) + remedy(state(failure));
     }
 
-    private static String cure(String state) {
+    private static String remedy(String state) {
         return switch (state) {
             case "42501", "90096" -> RIGHTS;
             case "53300" -> ". Close connections of others, or raise max_connections of the server";
+            case "25006" -> ". Connect to the primary";
+            case "26000", "42P05" -> ". Behind PgBouncer, add prepareThreshold=0 to the url";
             case "90067" -> UNREACHABLE;
             default ->
                 switch (state.substring(0, Math.min(2, state.length()))) {
                     case "08" -> UNREACHABLE;
                     case "28" -> ". Set the right user and password";
                     case "3D" -> ". Create the database, or correct the url";
-                    case "53" -> ". The server lacks room: look into its log";
+                    case "53" -> ". The server is out of disk space or memory: see its log";
                     default -> "";
                 };
         };
     }
 
     /** Without the place in the statement, which is ours. */
-    private static String told(SQLException failure) {
+    private static String summary(SQLException failure) {
         String message = failure.getMessage();
         String first = message == null
                 ? failure.toString()

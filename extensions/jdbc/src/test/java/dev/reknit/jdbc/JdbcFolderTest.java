@@ -41,7 +41,7 @@ class JdbcFolderTest {
 
     /** How many messages are passed over. */
     int step() {
-        return 1;
+        return Boolean.getBoolean("reknit.slow") ? 1 : 3;
     }
 
     private static void append(Store store, int number) {
@@ -275,15 +275,105 @@ class JdbcFolderTest {
     }
 
     @Test
-    void databaseThatStaysAway_endsTheStore() {
-        Store store = open();
-        append(store, 1);
-        database.wire.setDown(true);
-        assertThatThrownBy(() -> append(store, 2))
-                .isInstanceOf(StoreFailedException.class)
-                .hasMessageContaining("connection refused. Start the server, or correct the url")
-                .hasMessageContaining("All up to position 1 is safe");
-        assertThat(database.time.now()).isGreaterThan(Duration.ofSeconds(30));
-        store.close();
+    void longOutage_rejectsCalls_andTheStoreResumes() {
+        try (Store store = open()) {
+            append(store, 1);
+            database.wire.setDown(true);
+            assertThatThrownBy(() -> append(store, 2)).hasMessageContainingAll("connection refused", "is queued");
+            database.time.advance(Duration.ofMinutes(2));
+            database.pass(Duration.ofMinutes(2));
+            assertThatThrownBy(() -> append(store, 3)).hasMessageContaining("try again later");
+            assertThat(store.failure()).isNull();
+            endOutage(store);
+            append(store, 4);
+        }
+        try (Store store = open()) {
+            assertThat(numbers(store)).containsExactly(1, 2, 4);
+        }
+        assertThat(database.events.codes()).containsSubsequence("DATABASE_UNAVAILABLE", "DATABASE_AVAILABLE");
+    }
+
+    private void endOutage(Store store) {
+        database.wire.setDown(false);
+        while (store.outage() != null) {
+            database.time.advance(Duration.ofSeconds(1));
+        }
+    }
+
+    /** The records fill several segments, so the outage also hits their preparation and pruning. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outageAtAnyMessage_losesNothingAcknowledged(boolean behind) {
+        for (int message = 1; message < 120; message += Boolean.getBoolean("reknit.slow") ? step() : 4 * step() + 1) {
+            another().useThroughOutage(message, behind);
+        }
+    }
+
+    private void useThroughOutage(int message, boolean behind) {
+        List<Integer> acknowledged = new ArrayList<>();
+        try (Store store = open()) {
+            database.wire.endAt(database.wire.messages() + message, behind, () -> {});
+            for (int i = 0; i < 6; i++) {
+                int number = i;
+                try {
+                    long position = store.append(1, to -> to.putInt(number).put(new byte[3_000]), Durability.SYNC);
+                    acknowledged.add(number);
+                    var unused = store.writeSnapshot(position, output -> output.add(1, to -> to.putInt(number)));
+                    store.prune(Math.min(position, 3));
+                } catch (StoreException outage) {
+                    endOutage(store);
+                }
+            }
+            endOutage(store);
+            assertThat(store.failure()).isNull();
+        }
+        try (Store store = open()) {
+            acknowledged.removeIf(each -> each < 3);
+            assertThat(numbers(store))
+                    .as("message " + message)
+                    .isSorted()
+                    .doesNotHaveDuplicates()
+                    .containsAll(acknowledged);
+            store.snapshots().forEach(each -> store.readSnapshot(each, (position, type, data) -> {}));
+        }
+    }
+
+    @Test
+    void takeoverDuringAnOutage_failsTheStore() {
+        try (Store store = open()) {
+            database.wire.setDown(true);
+            assertThatThrownBy(() -> append(store, 1)).isInstanceOf(StoreException.class);
+            beAnother();
+            endOutage(store);
+            assertThatThrownBy(() -> append(store, 2))
+                    .isInstanceOf(StoreFailedException.class)
+                    .hasMessageContaining("moon");
+        }
+    }
+
+    /** No connection breaks, as behind a proxy. */
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "read", "renewal"})
+    void lostCommits_stopTheStoreAtItsNextContact(String contact) {
+        try (Store store = open()) {
+            append(store, 1);
+            database.run(
+                    "create table old_lease as select * from reknit_lease",
+                    "create table old_piece as select * from reknit_piece");
+            append(store, 2);
+            database.run(
+                    "update reknit_lease set process = (select process from old_lease)",
+                    "delete from reknit_piece where number not in (select number from old_piece)");
+            switch (contact) {
+                case "write" -> assertThatThrownBy(() -> append(store, 3)).isInstanceOf(StoreFailedException.class);
+                case "read" -> assertThatThrownBy(() -> numbers(store)).isInstanceOf(StoreException.class);
+                default -> database.time.advance(Duration.ofSeconds(3));
+            }
+            assertThat(store.failure()).hasMessageContaining("lost acknowledged writes");
+        }
+        assertThat(database.events.codes()).containsOnlyOnce("DATABASE_WRITES_LOST");
+        try (Store store = open()) {
+            assertThat(numbers(store)).containsExactly(1);
+        }
     }
 }

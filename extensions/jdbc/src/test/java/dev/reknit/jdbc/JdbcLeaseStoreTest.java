@@ -25,8 +25,8 @@ class JdbcLeaseStoreTest {
     private static final int STEPS = Boolean.getBoolean("reknit.slow") ? 100_000 : 1_000;
 
     private final TestDatabase database = newDatabase();
-    private final LeaseStore one = JdbcLeaseStore.open(database.connect(), LENGTH);
-    private final LeaseStore two = JdbcLeaseStore.open(database.connect(), LENGTH);
+    private final LeaseStore one = new JdbcLeaseStore(database.connect(), LENGTH);
+    private final LeaseStore two = new JdbcLeaseStore(database.connect(), LENGTH);
 
     TestDatabase newDatabase() {
         return TestDatabase.inMemory();
@@ -93,7 +93,7 @@ class JdbcLeaseStoreTest {
     void randomSchedules_haveOneHolderAtATime_andATokenForEach() {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
-        List<LeaseStore> programs = List.of(one, two, JdbcLeaseStore.open(database.connect(), LENGTH));
+        List<LeaseStore> programs = List.of(one, two, new JdbcLeaseStore(database.connect(), LENGTH));
         long[] tokens = new long[programs.size()];
         int holder = -1;
         long highest = 0;

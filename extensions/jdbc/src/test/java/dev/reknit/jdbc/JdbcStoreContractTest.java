@@ -58,7 +58,7 @@ class JdbcStoreContractTest {
 
         @Override
         protected boolean breakDown(Store running) {
-            database.wire.setDown(true);
+            database.run("update reknit_lease set token = token + 1");
             return true;
         }
     }

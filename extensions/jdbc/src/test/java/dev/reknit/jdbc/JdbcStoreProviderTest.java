@@ -52,8 +52,7 @@ class JdbcStoreProviderTest {
     void urlMissing_isSaid() {
         assertThatThrownBy(this::open)
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("reknit.store.default.url is missing; allowed: where the database is, such as"
-                        + " jdbc:postgresql://localhost/shop");
+                .hasMessageContainingAll("reknit.store.default.url is missing", "jdbc:postgresql:", "DataSources");
     }
 
     @Test

@@ -347,9 +347,9 @@ class PostgresTest {
         List<IOException> thrown = new ArrayList<>();
         Thread thread = new Thread(() -> {
             try {
-                boolean unused = paused.transact((connection, again) -> {
+                paused.chain().change(connection -> {
                     within.countDown();
-                    return replaced.join();
+                    replaced.join();
                 });
             } catch (IOException e) {
                 thrown.add(e);

@@ -143,6 +143,6 @@ class SharedStoreTest {
         Environment late = program("on");
         late.configuration().set("reknit.store.default.name", "own");
         assertThatThrownBy(() -> in(late, () -> deposits().applyAsLong(1, 5)))
-                .hasMessageContaining("was begun by one process for itself, and cannot be shared");
+                .hasMessageContaining("was created for a single process, and cannot be shared");
     }
 }

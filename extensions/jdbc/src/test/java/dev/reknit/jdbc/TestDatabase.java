@@ -64,7 +64,8 @@ final class TestDatabase {
     /** As a process connects to it. */
     Database connect() {
         try (Environment.Binding bound = environment.bind()) {
-            return Database.open(new PooledConnections(wire), "jdbc:test", 30_000)
+            return Database.of(Connections.borrowed(wire), "jdbc:test", 30_000, null)
+                    .connect()
                     .withNow(NOW);
         }
     }

@@ -14,6 +14,7 @@ import javax.management.MBeanOperationInfo;
 import javax.management.MBeanParameterInfo;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
 
 /** Shows a store to JMX. */
 final class StoreBean implements StoreMXBean {
@@ -78,6 +79,11 @@ final class StoreBean implements StoreMXBean {
     @Override
     public String getWhere() {
         return store.store().toString();
+    }
+
+    @Override
+    public @Nullable String getOutage() {
+        return store.store().outage();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Description;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A store with durable objects, as {@code dev.reknit:type=Store,name="..."}. Objects are named as in the log lines: {@code OrderBook
@@ -14,6 +15,11 @@ public interface StoreMXBean {
 
     @Description("Whether it has ended by a failure, so that nothing more is saved until it is opened anew")
     boolean isEnded();
+
+    @Description("Why its database is unavailable, or null; the store resumes by itself")
+    default @Nullable String getOutage() {
+        return null;
+    }
 
     @Description("The objects that are alive")
     String[] getObjects();

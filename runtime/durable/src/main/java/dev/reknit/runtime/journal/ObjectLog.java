@@ -137,6 +137,11 @@ public final class ObjectLog {
      * records or discards them.
      */
     public void checkWritable(JournaledMethod method) {
+        try {
+            store().checkAvailable();
+        } catch (StoreException outage) {
+            throw notMade(method, outage);
+        }
         if (!inMemoryOnly && store().failure() != null) {
             try {
                 declareIdentity();

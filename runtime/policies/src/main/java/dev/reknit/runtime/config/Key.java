@@ -43,6 +43,8 @@ public record Key(String type, String method, String parameters, String policy, 
     /** Before what is set for the place of locks, which is looked at when that is opened. */
     private static final String LOCKS = "reknit.locks.";
 
+    private static final String JDBC = "reknit.jdbc.";
+
     private static final String DEFAULTS_SYNTAX =
             Defaults.PREFIX + "Policy/attribute, " + Defaults.CONFIGS + "<name>/Policy/attribute";
 
@@ -65,7 +67,7 @@ public record Key(String type, String method, String parameters, String policy, 
         if (text.startsWith(STORE)) {
             return ofStore(text);
         }
-        if (text.startsWith(LOCKS)) {
+        if (text.startsWith(LOCKS) || text.startsWith(JDBC)) {
             return new Key("", "", "", "", STORE);
         }
         if (OF_PROCESS.contains(text)) {
@@ -183,7 +185,7 @@ public record Key(String type, String method, String parameters, String policy, 
     }
 
     private static boolean isOfPlace(String text) {
-        return text.startsWith(STORE) || text.startsWith(LOCKS);
+        return text.startsWith(STORE) || text.startsWith(LOCKS) || text.startsWith(JDBC);
     }
 
     /** Whether a name that is nobody's for certain looks like a key: it ends with a policy and an attribute. */

@@ -3,8 +3,8 @@ package dev.reknit.runtime.lock;
 import java.time.Duration;
 
 /**
- * Says which program has which lease, for all that use the same place. Each who gets a lease gets a higher token than those before, also than those of another
- * store that was used before: see {@link #nextToken}. Safe for use by several threads.
+ * Grants leases to the processes that share it. Each holder gets a higher fencing token than all before it, even those of
+ * a store that was used earlier: see {@link #nextToken}. Thread-safe.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -36,6 +36,15 @@ public interface LeaseStore extends AutoCloseable {
     }
 
     /**
+     * The same for a caller that waits only so long. A store may exceed a timeout that is too short for one request.
+     *
+     * @throws IllegalArgumentException if the store is misconfigured, so that waiting does not help
+     */
+    default Answer take(String name, long above, Duration timeout) {
+        return take(name, above);
+    }
+
+    /**
      * The token of a new holder. It keeps up with the time, for the sake of other systems that have seen tokens of a place where locks were before.
      *
      * @param last that of the holder before; 0 if there was none
@@ -54,11 +63,37 @@ public interface LeaseStore extends AutoCloseable {
     boolean renew(String name, long token);
 
     /**
+     * Renews a lease, and keeps others from taking it for at least {@code minHold}, even if this process ends.
+     *
+     * @throws UnsupportedOperationException if the store cannot do that
+     */
+    default boolean renew(String name, long token, Duration minHold) {
+        if (!minHold.isZero()) {
+            throw new UnsupportedOperationException(
+                    "the lock store " + this + " does not support minHold. Keep the locks in a folder or a database");
+        }
+        return renew(name, token);
+    }
+
+    /**
      * Lets the next one have a lease; does nothing if another one has it.
      *
      * @throws IllegalStateException if the store cannot be reached
      */
     void release(String name, long token);
+
+    /**
+     * Releases a lease with effect after the rest of a minimum hold time that {@link #renew(String, long, Duration)} has
+     * set. By default, the lease is left to expire in that case.
+     *
+     * @return false if the store found that the lease had been lost
+     */
+    default boolean release(String name, long token, Duration minHold) {
+        if (minHold.isZero()) {
+            release(name, token);
+        }
+        return true;
+    }
 
     @Override
     void close();

@@ -13,6 +13,9 @@ final class Advice {
     /** One or two sentences without the last full stop. */
     static String on(Throwable failure) {
         String told = told(failure);
+        if (failure instanceof RemoteFolder.UnavailableException) {
+            return told; // It has its own remedy.
+        }
         String known = told.toLowerCase(Locale.ROOT);
         if (known.contains("no space left") || known.contains("not enough space") || known.contains("quota")) {
             return told + ". Free some space there";

@@ -95,6 +95,9 @@ public final class FolderStore implements Store {
 
     @Override
     public long append(int type, RecordWriter data, Durability durability) {
+        if (durability != Durability.ASYNC) {
+            checkAvailable();
+        }
         return log.append(type, data, durability);
     }
 
@@ -181,6 +184,11 @@ public final class FolderStore implements Store {
     @Override
     public Folder files() {
         return folder;
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return log.outage();
     }
 
     @Override

@@ -99,6 +99,11 @@ public abstract class ForwardingStore implements Store {
     }
 
     @Override
+    public @Nullable String outage() {
+        return store.outage();
+    }
+
+    @Override
     public @Nullable StoreFailedException failure() {
         return store.failure();
     }

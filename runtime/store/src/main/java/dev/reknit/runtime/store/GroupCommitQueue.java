@@ -3,6 +3,7 @@ package dev.reknit.runtime.store;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,13 @@ final class GroupCommitQueue {
     /** How often the writer looks for more before it parks, for about as long as waking it takes: 30 µs. */
     private static final int LOOKS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 1_000;
 
+    private static final int OVERFLOW_BYTES = 32 << 20;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final Condition room = lock.newCondition();
     private final int mostBytes;
+    private final BooleanSupplier outage;
 
     /** Whether there is something to be written at once. */
     private volatile boolean urgent;
@@ -61,7 +65,8 @@ final class GroupCommitQueue {
     /** Whether the last record is one of the caller's; the mark of closing is written only then. */
     private boolean unmarked;
 
-    GroupCommitQueue(Batch one, Batch other, int mostBytes, long next, boolean unmarked) {
+    GroupCommitQueue(Batch one, Batch other, int mostBytes, long next, boolean unmarked, BooleanSupplier outage) {
+        this.outage = outage;
         this.filling = one;
         this.other = other;
         this.mostBytes = mostBytes;
@@ -78,7 +83,7 @@ final class GroupCommitQueue {
     long add(int type, RecordWriter data, long delayNanos, boolean awaited) {
         lock();
         try {
-            while (filling.bytes() >= mostBytes && !closed) {
+            while (filling.bytes() >= mostBytes && !closed && !mayOverflow()) {
                 room.awaitUninterruptibly();
             }
             if (closed) {
@@ -88,6 +93,20 @@ final class GroupCommitQueue {
             unmarked = true;
             hastenBy(awaited ? delayOfAwaited(delayNanos) : delayNanos);
             return sequence;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** During an outage new calls are rejected, and those that have begun must not block until it ends. */
+    private boolean mayOverflow() {
+        return outage.getAsBoolean() && filling.bytes() - mostBytes < OVERFLOW_BYTES;
+    }
+
+    void wakeForOutage() {
+        lock.lock();
+        try {
+            room.signalAll();
         } finally {
             lock.unlock();
         }

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Log implements AutoCloseable {
     private final Folder folder;
+
+    /** The folder as the writer sees it. */
+    private final Folder written;
+
     private final LogSettings settings;
     private final long asyncDelayNanos;
     private final StoreEncryption secrets;
@@ -41,27 +45,37 @@ public final class Log implements AutoCloseable {
 
     private Log(
             Folder folder,
+            Folder written,
             LogSettings settings,
             StoreEncryption secrets,
             LogRecovery.Recovered found,
             Executor preparation) {
         this.folder = folder;
+        this.written = written;
         this.settings = settings;
         this.asyncDelayNanos = settings.delayNanos(Durability.ASYNC);
         this.secrets = secrets;
         this.torn = found.torn();
         firsts.addAll(found.firsts());
-        waiters = new Waiters(found.next() - 1);
+        waiters = new Waiters(found.next() - 1, () -> outage() != null);
         int salt = Frame.salt(found.id());
         pending = new GroupCommitQueue(
                 new Batch(salt, secrets.encrypt(), maxRecordBytes(), settings.batchBytes()),
                 new Batch(salt, secrets.encrypt(), maxRecordBytes(), settings.batchBytes()),
                 settings.batchBytes(),
                 found.next(),
-                !found.closed());
+                !found.closed(),
+                () -> outage() != null);
         writer = new LogWriter(
-                folder, settings, secrets, found.id(), found.segment(), pending, waiters, preparation, firsts::add);
+                written, settings, secrets, found.id(), found.segment(), pending, waiters, preparation, firsts::add);
         thread = IoThread.create("reknit-log-writer " + folder, writer);
+        if (folder instanceof RemoteFolder remote && written instanceof ResumingFolder resuming) {
+            remote.onFailure(writer::fail);
+            resuming.startWaiting(() -> {
+                waiters.wakeForOutage();
+                pending.wakeForOutage();
+            });
+        }
         thread.start();
     }
 
@@ -97,8 +111,9 @@ public final class Log implements AutoCloseable {
     static Log open(Folder folder, LogSettings settings, long from, Reading reading, Executor preparation) {
         try {
             StoreEncryption secrets = reading.secrets();
-            LogRecovery.Recovered found = new LogRecovery(folder, settings, secrets).recover(from, reading);
-            return new Log(folder, settings, secrets, found, preparation);
+            Folder written = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
+            LogRecovery.Recovered found = new LogRecovery(written, settings, secrets).recover(from, reading);
+            return new Log(folder, written, settings, secrets, found, preparation);
         } catch (IOException e) {
             throw new StoreException("Cannot open the log in " + folder + ": " + Advice.on(e) + ".", e);
         }
@@ -133,8 +148,8 @@ public final class Log implements AutoCloseable {
         if (position < 0) {
             throw ended();
         }
-        if (awaited && !waiters.await(position)) {
-            throw ended();
+        if (awaited) {
+            await(position);
         }
         return position;
     }
@@ -158,10 +173,29 @@ public final class Log implements AutoCloseable {
             if (durability != Durability.ASYNC) {
                 pending.await(position, settings.delayNanos(durability));
             }
-            if (!waiters.await(position)) {
+            await(position);
+        }
+    }
+
+    private void await(long position) {
+        while (!waiters.await(position)) {
+            if (waiters.isEnded()) {
                 throw ended();
             }
+            String outage = outage();
+            if (outage != null) {
+                throw new StoreException(
+                        "The store in " + folder + " is unavailable: " + outage
+                                + ". The record is queued, and is written if the store resumes before this process ends.",
+                        null);
+            }
         }
+    }
+
+    /** As {@link Store#outage}. */
+    @Nullable
+    String outage() {
+        return folder instanceof RemoteFolder remote ? remote.outage() : null;
     }
 
     /** As {@link Store#hasten}. */
@@ -217,8 +251,8 @@ public final class Log implements AutoCloseable {
             while (following != null && following <= before) {
                 long first = firsts.first();
                 folder.delete(Segments.name(first));
-                folder.sync(); // A later one that is gone while this one is back would look like damage.
                 firsts.remove(first);
+                folder.sync(); // A later one that is gone while this one is back would look like damage.
                 following = firsts.higher(following);
             }
         } catch (IOException e) {
@@ -234,9 +268,10 @@ public final class Log implements AutoCloseable {
     public synchronized void erase(RecordEraser eraser) {
         writer.turn();
         long position = pending.add(Frame.CLOSED, data -> {}, 0, true);
-        if (position < 0 || !waiters.await(position)) {
+        if (position < 0) {
             throw ended();
         }
+        await(position);
         try {
             makeDeletionsSafe();
             long last = firsts.last();
@@ -268,6 +303,9 @@ public final class Log implements AutoCloseable {
     /** Writes what has been appended and ends the log; does nothing the second time, or if the log has failed. */
     @Override
     public void close() {
+        if (written instanceof ResumingFolder resuming) {
+            resuming.stopWaiting();
+        }
         pending.close();
         boolean interrupted = false;
         while (thread.isAlive()) {

@@ -190,9 +190,11 @@ final class LogWriter implements Runnable {
         }
     }
 
-    private void fail(Throwable cause) {
-        String message =
-                "The log in " + folder + " has ended: writing to " + segment.name() + ", at byte " + segment.end()
+    /** Ends the log. A remote folder calls this from any thread. */
+    void fail(Throwable cause) {
+        String message = folder instanceof ResumingFolder
+                ? "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + "."
+                : "The log in " + folder + " has ended: writing to " + segment.name() + ", at byte " + segment.end()
                         + ", failed: " + Advice.on(cause) + ". All up to position " + waiters.safe()
                         + " is safe; nothing is tried again. Then open the store anew.";
         failure = new StoreFailedException(message, cause);

@@ -29,6 +29,9 @@ final class NamedStore extends ForwardingStore {
         this.onFailure = onFailure;
         this.environment = environment;
         this.tokens = new FencingTokens(store, environment);
+        if (onFailure == OnFailure.MEMORY && store.files() instanceof RemoteFolder remote) {
+            remote.failOnOutage();
+        }
     }
 
     @Override

@@ -155,6 +155,29 @@ public interface Store extends AutoCloseable {
     @Nullable
     StoreFailedException failure();
 
+    /**
+     * Returns why the store's server has been unavailable for longer than its timeout, or null. The store resumes by
+     * itself. Until then, waiting for a record throws a {@link StoreException}, but the record stays queued, and {@link
+     * Durability#ASYNC} records are still accepted so that running calls can record their outcome.
+     */
+    default @Nullable String outage() {
+        return null;
+    }
+
+    /**
+     * Rejects a new call during an {@linkplain #outage outage}, before it changes anything.
+     *
+     * @throws StoreException if there is one
+     */
+    default void checkAvailable() {
+        String outage = outage();
+        if (outage != null) {
+            throw new StoreException(
+                    "The store in " + this + " is unavailable: " + outage + ". It resumes by itself; try again later.",
+                    null);
+        }
+    }
+
     /** Whether it is the copy of a store that is written elsewhere: its objects are read, and do nothing by themselves. */
     default boolean isStandby() {
         return false;

@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ final class Waiters {
     private static final int LOOKS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 300;
 
     private final AtomicReference<@Nullable Waiter> newest = new AtomicReference<>();
+    private final BooleanSupplier outage;
     private volatile long safe;
     private volatile long soon;
     private volatile boolean ended;
@@ -28,7 +30,8 @@ final class Waiters {
         }
     }
 
-    Waiters(long safe) {
+    Waiters(long safe, BooleanSupplier outage) {
+        this.outage = outage;
         this.safe = safe;
     }
 
@@ -37,15 +40,16 @@ final class Waiters {
     }
 
     /**
-     * Waits until a record is safe or none will be. An interrupt does not end it; it is kept for the caller.
+     * Waits until a record is safe, none will be, or an outage is reported.
+     * An interrupt does not end it; it is kept for the caller.
      *
      * @return whether it is safe
      */
     boolean await(long sequence) {
-        if (safe < sequence && !ended) {
+        if (safe < sequence && !ended && !outage.getAsBoolean()) {
             push(new Waiter(sequence));
             boolean interrupted = false;
-            while (safe < sequence && !ended) {
+            while (safe < sequence && !ended && !outage.getAsBoolean()) {
                 LockSupport.park(this);
                 interrupted |= Thread.interrupted();
                 for (int i = 0; i < LOOKS && safe < sequence && soon >= sequence; i++) {
@@ -84,6 +88,17 @@ final class Waiters {
     void end() {
         ended = true;
         wake();
+    }
+
+    boolean isEnded() {
+        return ended;
+    }
+
+    /** Makes the waiters check for an outage. A concurrent wake can hide some, so this is called repeatedly. */
+    void wakeForOutage() {
+        for (Waiter each = newest.get(); each != null; each = each.older) {
+            LockSupport.unpark(each.thread);
+        }
     }
 
     private void wake() {

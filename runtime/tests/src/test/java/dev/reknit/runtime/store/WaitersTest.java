@@ -13,7 +13,7 @@ class WaitersTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void threadThatIsWokenAhead_waitsForTheOutcome(boolean becomesSafe) throws Exception {
-        Waiters waiters = new Waiters(0);
+        Waiters waiters = new Waiters(0, () -> false);
         FutureTask<Boolean> outcome = new FutureTask<>(() -> waiters.await(1));
         Thread thread = new Thread(outcome);
         thread.start();

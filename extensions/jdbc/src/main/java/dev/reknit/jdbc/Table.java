@@ -1,0 +1,81 @@
+package dev.reknit.jdbc;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.config.Setting;
+import dev.reknit.runtime.config.Values;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Reknit's tables. Their only definition is the published DDL, {@link Dialect#schema()}. */
+enum Table {
+    LEASE,
+    FILE,
+    PIECE,
+    DECISION,
+    QUORUM;
+
+    private static final String PREFIX = "reknit.jdbc.";
+    private static final String CREATE = "createTables";
+
+    /** Returns whether the configuration allows creating missing tables. */
+    static boolean mayCreate(Environment environment, @Nullable ClassLoader loader) {
+        Setting setting = environment
+                .configuration()
+                .named(PREFIX, List.of(CREATE), loader)
+                .get(CREATE);
+        return setting == null || Values.flag(setting);
+    }
+
+    /** Returns whether a connection sees this table. Does not abort its transaction. */
+    boolean exists(Connection connection) throws SQLException {
+        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
+            return Sql.number(connection, "select count(to_regclass('" + this + "'))") > 0;
+        }
+        try {
+            Sql.execute(connection, "select 1 from " + this + " where 1 = 0");
+            return true;
+        } catch (SQLException e) {
+            if (SqlAdvice.isTableMissing(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Creates this table. Except in PostgreSQL, that commits the connection's transaction.
+     *
+     * @throws SQLException also if it is not allowed, with the remedy
+     */
+    void create(Connection connection, boolean allowed) throws SQLException {
+        String schema = Dialect.of(connection).schema();
+        if (!allowed) {
+            throw new SQLException(
+                    "the table " + this + " is missing, and " + PREFIX + CREATE + " is off. Apply dev/reknit/jdbc/"
+                            + schema + " from the reknit-jdbc jar",
+                    "42P01");
+        }
+        try (InputStream file = Table.class.getResourceAsStream(schema)) {
+            if (file == null) {
+                throw new NoSuchFileException(schema);
+            }
+            String all = new String(file.readAllBytes(), StandardCharsets.UTF_8);
+            int start = all.indexOf("create table if not exists " + this + " ");
+            Sql.execute(connection, all.substring(start, all.indexOf(';', start)));
+        } catch (IOException e) {
+            throw new SQLException("cannot read dev/reknit/jdbc/" + schema + ". Keep it when repackaging the jar", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "reknit_" + name().toLowerCase(Locale.ROOT);
+    }
+}
