@@ -28,7 +28,11 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
         Optional<ReknitTest> settings = settings(context);
         boolean manual = settings.map(ReknitTest::manual).orElse(false);
         VirtualTime time = manual ? VirtualTime.manual() : VirtualTime.autoAdvancing();
-        context.getStore(NAMESPACE).put(Session.class, Session.begin(time, seed(context, settings)));
+        Session session = Session.begin(time, seed(context, settings));
+        context.getStore(NAMESPACE).put(Session.class, session);
+        if (IsolatedStores.isEnabled(context)) {
+            session.isolateStores();
+        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** What one test has: its environment, bound to its thread from {@link #begin} to {@link #end}. */
 final class Session {
@@ -35,6 +36,7 @@ final class Session {
     private final Chaos chaos;
     private final Breakers breakers;
     private final Environment.Binding binding;
+    private @Nullable TemporaryStores stores;
 
     private Session(VirtualTime time, long seed) {
         this.time = time;
@@ -63,11 +65,14 @@ final class Session {
     /** Lets go on what hangs, closes what was opened, and puts back what was bound to the thread before. */
     void end() {
         chaos.end();
-        try {
+        try (binding;
+                TemporaryStores temporary = stores) {
             Reknit.shutdown(environment);
-        } finally {
-            binding.close();
         }
+    }
+
+    void isolateStores() {
+        stores = new TemporaryStores(environment);
     }
 
     long seed() {

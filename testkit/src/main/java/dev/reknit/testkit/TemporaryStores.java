@@ -1,0 +1,46 @@
+package dev.reknit.testkit;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.Stores;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Redirects the stores of an environment to a temporary folder, which is created on first use. Thread-safe. */
+final class TemporaryStores implements AutoCloseable {
+    private final Stores stores;
+    private final Map<String, Path> folders = new ConcurrentHashMap<>();
+
+    TemporaryStores(Environment environment) {
+        stores = Stores.of(environment);
+        stores.redirect(settings -> folders.computeIfAbsent(settings.name(), any -> create()));
+    }
+
+    private static Path create() {
+        try {
+            return Files.createTempDirectory("reknit-test-");
+        } catch (IOException failure) {
+            throw new UncheckedIOException("Cannot create a temporary store; check java.io.tmpdir", failure);
+        }
+    }
+
+    /** Closes the stores and deletes them. */
+    @Override
+    public void close() {
+        stores.close();
+        for (Path folder : folders.values()) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(each);
+                }
+            } catch (IOException failure) {
+                throw new UncheckedIOException("Cannot delete the temporary store " + folder, failure);
+            }
+        }
+    }
+}

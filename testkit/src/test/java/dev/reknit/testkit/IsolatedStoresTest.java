@@ -1,0 +1,115 @@
+package dev.reknit.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.FolderStoreProvider;
+import dev.reknit.runtime.store.Stores;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+class IsolatedStoresTest {
+    private static final Set<Path> FOLDERS = ConcurrentHashMap.newKeySet();
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unannotatedTests_haveTheirOwnStores_whichAreDeleted(boolean parallel) {
+        Stores before = Stores.of(Environment.current());
+
+        run(true, parallel, Plain.class, PerClass.class, Virtual.class);
+
+        assertThat(FOLDERS).hasSize(7).allMatch(Files::notExists);
+        assertThat(Stores.of(Environment.current())).isSameAs(before);
+    }
+
+    @Test
+    void autodetectionAlone_changesNothing() {
+        run(false, false, PerClass.class, Virtual.class);
+
+        assertThat(FOLDERS).containsExactly(Path.of("reknit-store"));
+    }
+
+    private static void run(boolean isolated, boolean parallel, Class<?>... samples) {
+        FOLDERS.clear();
+        SummaryGeneratingListener results = new SummaryGeneratingListener();
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(Stream.of(samples)
+                                        .map(DiscoverySelectors::selectClass)
+                                        .toList())
+                                .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "true")
+                                .configurationParameter(
+                                        "junit.jupiter.execution.parallel.enabled", String.valueOf(parallel))
+                                .configurationParameter("junit.jupiter.execution.parallel.mode.default", "concurrent")
+                                .configurationParameter(IsolatedStores.PARAMETER, String.valueOf(isolated))
+                                .build(),
+                        results);
+        assertThat(results.getSummary().getFailures())
+                .map(each -> each.getException())
+                .isEmpty();
+    }
+
+    private static Path folder() {
+        Path folder =
+                FolderStoreProvider.folder(Stores.of(Environment.current()).settings(Stores.DEFAULT, null));
+        FOLDERS.add(folder);
+        return folder;
+    }
+
+    static class Plain {
+        private final Path atConstruction = folder();
+
+        @BeforeAll
+        static void ofTheClass() {
+            assertThat(folder()).isEmptyDirectory();
+        }
+
+        @RepeatedTest(2)
+        void opens() {
+            assertThat(folder()).isEqualTo(atConstruction).isEmptyDirectory();
+            Stores.of(Environment.current()).named(Stores.DEFAULT);
+            assertThat(folder()).isNotEmptyDirectory();
+        }
+
+        @Nested
+        class Inner {
+            @Test
+            void sharesWithItsOuterInstance() {
+                opens();
+            }
+        }
+    }
+
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    static class PerClass {
+        private final Path atConstruction = folder();
+
+        @RepeatedTest(2)
+        void shares() {
+            assertThat(folder()).isEqualTo(atConstruction);
+        }
+    }
+
+    @ReknitTest
+    static class Virtual {
+        @RepeatedTest(2)
+        void keepsItsFolder() {
+            assertThat(folder()).isEqualTo(folder());
+        }
+    }
+}
