@@ -14,6 +14,7 @@ import dev.reknit.weaver.select.PolicyAnnotation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class DurableReport {
                 interval(said),
                 said.number("keep"),
                 said.constant("recover"),
+                Objects.requireNonNull(plan.journal()).reason(),
                 journal(plan));
     }
 

@@ -131,10 +131,10 @@ public final class Weaver {
             if (ownership != null) {
                 ownership.woven(type);
             }
-            return new Weaving(null, true, report(plan, classFile, null, index));
+            return new Weaving(null, true, report(withHelpers(plan, classFile, index), classFile, null, index));
         }
         TrackedNest nest = nest(type, classFile, index);
-        ClassPlan possible = possible(plan, nest);
+        ClassPlan possible = withHelpers(possible(plan, nest), classFile, index);
         byte[] woven = rewrite(classFile, type, possible, nest, index);
         if (isHelper(type, nest)) {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
@@ -142,15 +142,19 @@ public final class Weaver {
         return new Weaving(woven, false, report(possible, classFile, nest, index));
     }
 
+    private ClassPlan withHelpers(ClassPlan plan, byte[] classFile, ClassIndex index) {
+        return plan.durable() == null || ownership == null
+                ? plan
+                : plan.withReplayProblems(
+                        ownership.recordHelpers(plan.type(), classFile, new NestPlans(this, rules, index)));
+    }
+
     private ClassReport report(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
         ClassReport report = Reports.of(plan, configured, ownership, nest, index);
         List<Problem> problems = new ArrayList<>(report.problems());
         problems.addAll(outdated(plan, classFile, nest, index));
-        if (plan.durable() != null && ownership != null) {
-            problems.addAll(ownership.recordHelpers(plan.type(), classFile, new NestPlans(this, rules, index)));
-            if (nest != null) {
-                Reflection.warning(plan.type(), nest).ifPresent(problems::add);
-            }
+        if (plan.durable() != null && nest != null) {
+            Reflection.warning(plan.type(), nest).ifPresent(problems::add);
         }
         return report.withProblems(problems);
     }

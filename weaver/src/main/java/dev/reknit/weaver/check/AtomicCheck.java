@@ -48,8 +48,7 @@ final class AtomicCheck implements Check {
         if (method.annotation(JournaledCheck.ANNOTATION).isPresent()) {
             problems.error(
                     subject,
-                    "cannot go with @Journaled: what the call changes is saved as a whole, and is not run again; take"
-                            + " @Journaled off");
+                    "cannot go with @Journaled: an atomic call is durable when it returns; take" + " @Journaled off");
         }
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(

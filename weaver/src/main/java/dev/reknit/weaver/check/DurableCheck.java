@@ -43,7 +43,6 @@ final class DurableCheck {
         }
         StateTypes state = StateTypes.of(at.type(), at.index());
         checkFormerNames(state);
-        checkSources();
         checkConstructors();
         new GivenObjects(at, problems).check();
         BoundFields.check(at, problems);
@@ -67,24 +66,6 @@ final class DurableCheck {
                                 + " called, and write it there");
             }
         }
-    }
-
-    /** What journaled methods call may be run again, as they are; lambdas, too. */
-    private void checkSources() {
-        List<MethodModel> methods = at.type().methods();
-        if (methods.stream().noneMatch(DurableCheck::isJournaled)) {
-            return;
-        }
-        for (MethodModel each : methods) {
-            if (each.has(Opcodes.ACC_PRIVATE) && !isJournaled(each)) {
-                Subject method = new Subject(at.type(), each, null, said, at.index());
-                each.unrecorded().forEach(source -> JournaledCheck.warnOfSource(method, source, problems));
-            }
-        }
-    }
-
-    private static boolean isJournaled(MethodModel method) {
-        return method.annotation(JournaledCheck.ANNOTATION).isPresent();
     }
 
     private void checkKind() {

@@ -2,11 +2,13 @@ package dev.reknit.weaver.check;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
+import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,10 +20,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason why the class logs calls; null if it logs effects
  * @param inferred whether the reason is found in code or in other classes, and not stated by an annotation
+ * @param hazards the problems that a class which logs effects would have if it logged calls
  */
-public record JournalChoice(@Nullable String reason, boolean inferred) {
+public record JournalChoice(@Nullable String reason, boolean inferred, List<Problem> hazards) {
     private static final String CHECKPOINTED = Type.getDescriptor(Checkpointed.class);
     private static final JournalChoice EFFECTS = new JournalChoice(null, false);
+
+    private JournalChoice(@Nullable String reason, boolean inferred) {
+        this(reason, inferred, List.of());
+    }
+
+    /** Returns the same choice with more hazards. */
+    public JournalChoice with(List<Problem> more) {
+        List<Problem> all = new ArrayList<>(hazards);
+        all.addAll(more);
+        return new JournalChoice(reason, inferred, all);
+    }
 
     /** Whether journaled calls write redo records, unless configuration replicates the store. */
     public boolean logsEffects() {
@@ -43,6 +57,11 @@ public record JournalChoice(@Nullable String reason, boolean inferred) {
                     durable.annotation().value("journal"),
                     "AUTO, CALLS",
                     "is not possible, because " + choice.reason());
+        } else if (choice.inferred() && !journaled.isEmpty()) {
+            problems.warning(
+                    WeaveCode.JOURNAL_LOGS_CALLS,
+                    durable,
+                    "logs calls, which recovery replays with their side effects, because " + choice.reason());
         }
         return choice;
     }

@@ -6,11 +6,8 @@ import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Declarations;
-import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
@@ -35,75 +32,26 @@ final class JournaledCheck implements Check {
         if (method.isAsynchronous()) {
             problems.error(
                     subject,
-                    "returns a stage: when the call is run again, those after it would not wait for it to complete;"
+                    "returns a stage: changes that it makes after the call has returned would not be in the journal;"
                             + " annotate a method that returns when the change is done");
         }
         if (subject.annotation().number("version") < 1) {
             problems.error(subject, "version", subject.annotation().number("version"), "1 or more", "is out of range");
         }
         checkRestoring(subject, method, problems);
-        checkArguments(subject, method, problems);
-        checkSources(subject, method, problems);
-        Surroundings.check(subject, problems);
-        StaticInputs.check(subject, problems);
-        HashOrder.check(subject, problems);
-        SaltedOrder.check(subject, problems);
-        if (subject.index()
-                .annotation(subject.type(), ReplicatedCheck.ANNOTATION)
-                .isEmpty()) {
-            warnOfOutside(subject, problems);
+        if (subject.annotation().flag("arguments")) {
+            checkArguments(subject, method, problems);
         }
-        checkAlone(subject, method, problems);
-    }
-
-    /** Side effects happen again during recovery, and answers may be others. For replicated objects that is an error. */
-    private static void warnOfOutside(Subject subject, Problems problems) {
-        for (String each : Outside.places(subject)) {
-            problems.warning(
-                    WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
-                    subject,
-                    "reaches " + each
-                            + ", and does so again when the call is run again after a crash; let the caller do that, or use an Outbox");
-        }
-        Set<String> fields = new TreeSet<>();
-        Surroundings.forEachField(subject, field -> {
-            if (!field.isStatic()
-                    && (field.access() & Opcodes.ACC_SYNTHETIC) == 0
-                    && !State.has(field)
-                    && !isHarmless(field)
-                    && !isDurable(subject, field)) {
-                fields.add(field.name());
+        Surroundings.forEachCallOfPlatform(subject, (owner, name, descriptor) -> {
+            if (owner.equals("java/lang/Object") && name.equals("wait")) {
+                problems.warning(
+                        WeaveCode.JOURNALED_METHOD_WAITS,
+                        subject,
+                        "calls wait(), and keeps out the journaled calls on the object that could notify it; wait before, in a method that is"
+                                + " not journaled");
             }
         });
-        if (!fields.isEmpty()) {
-            problems.warning(
-                    WeaveCode.REPLAY_USES_UNSAVED_FIELD,
-                    subject,
-                    "uses what is not saved (" + String.join(", ", fields)
-                            + "), and does so again when the call is run again after a crash, before"
-                            + " the object's @AfterRecovery; let the caller do that, or use @Atomic in place of @Journaled, which saves values and never runs again");
-        }
-    }
-
-    /** {@link Surroundings} tells of those. */
-    private static boolean isDurable(Subject subject, FieldModel field) {
-        Type type = Type.getType(field.descriptor());
-        ClassModel found = type.getSort() == Type.OBJECT
-                ? subject.index().find(type.getInternalName()).orElse(null)
-                : null;
-        return found != null && subject.index().annotation(found, CHECKPOINTED).isPresent();
-    }
-
-    /** Logs, meters, locks, and the clock, which is recorded. */
-    private static boolean isHarmless(FieldModel field) {
-        String type = field.descriptor();
-        return type.endsWith("Logger;")
-                || type.endsWith("/logging/Log;")
-                || type.startsWith("Lio/micrometer/")
-                || type.startsWith("Ljava/util/concurrent/locks/")
-                || type.equals("Ljava/lang/Object;")
-                || type.equals("Ljava/time/Clock;")
-                || type.equals("Ljava/time/InstantSource;");
+        checkAlone(subject, method, problems);
     }
 
     /** Its own annotation may say what is restored, which is beyond choice here. */
@@ -111,36 +59,12 @@ final class JournaledCheck implements Check {
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(
                     subject,
-                    "cannot go with @Checkpointed on the method: a call that throws did not happen, whatever it threw, and"
-                            + " its arguments are in the journal as they were; take @Checkpointed off the method");
+                    "cannot go with @Checkpointed on the method: a call that throws did not happen, whatever it threw;"
+                            + " take @Checkpointed off the method");
         }
     }
 
-    /** A mistake is certain where there is a source that is recorded, and as good. */
-    private static void checkSources(Subject subject, MethodModel method, Problems problems) {
-        for (String each : method.unrecorded()) {
-            if (each.startsWith("ThreadLocalRandom")) {
-                problems.error(
-                        subject,
-                        "asks " + each
-                                + ", which gives other numbers when the call is run again; use new Random(), which"
-                                + " does not");
-            } else {
-                warnOfSource(subject, each, problems);
-            }
-        }
-    }
-
-    static void warnOfSource(Subject subject, String source, Problems problems) {
-        problems.warning(
-                WeaveCode.REPLAY_INPUT_UNRECORDED,
-                subject,
-                "asks " + source
-                        + ", which gives something else when the call is run again; let the caller ask, and pass"
-                        + " what it got");
-    }
-
-    private static void checkArguments(Subject subject, MethodModel method, Problems problems) {
+    static void checkArguments(Subject subject, MethodModel method, Problems problems) {
         Type[] parameters = method.parameters();
         for (int i = 0; i < parameters.length; i++) {
             String name = parameters[i].getSort() == Type.OBJECT ? parameters[i].getInternalName() : "";

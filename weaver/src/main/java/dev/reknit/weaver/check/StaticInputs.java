@@ -71,7 +71,7 @@ final class StaticInputs {
                 } else if (!each.isField() && !owner.equals(at.type().name())) {
                     Unrecorded.source(each.owner(), each.name(), each.descriptor())
                             .map(source -> source + " in " + Surroundings.simpleName(owner))
-                            .ifPresent(source -> JournaledCheck.warnOfSource(at, source, problems));
+                            .ifPresent(source -> ReplayCheck.warnOfSource(at, source, problems));
                 }
             }
         }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What a journaled method uses that is neither an argument nor the object's state: other durable objects, and notifications. Goes through the method and
+ * What a journaled method uses that is neither an argument nor the object's state: other durable objects. Goes through the method and
  * what it calls in its own class and nest, lambdas included; {@link StaticInputs} looks further.
  */
 final class Surroundings {
@@ -88,12 +88,6 @@ final class Surroundings {
     }
 
     private void look(Use use, String from) {
-        if (use.owner().equals("java/lang/Object") && use.name().equals("wait")) {
-            found.put(
-                    "calls wait(), and keeps out the journaled calls on the object that could notify it; wait before, in a method that is"
-                            + " not journaled",
-                    WeaveCode.JOURNALED_METHOD_WAITS);
-        }
         if (RawClassFile.isPlatform(use.owner())) {
             if (!use.isField()) {
                 platform.called(use.owner(), use.name(), use.descriptor());

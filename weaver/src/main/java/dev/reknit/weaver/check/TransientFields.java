@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassModel;
@@ -14,10 +15,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
 
 /** Warns of transient fields in a durable state that a constructor sets: objects come back from a checkpoint without running one. */
 final class TransientFields {
     static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";
+    private static final String FOR_RECOVERY = "(" + Type.getDescriptor(StateReader.class) + ")V";
 
     private TransientFields() {}
 
@@ -43,7 +46,7 @@ final class TransientFields {
         }
     }
 
-    /** Those that constructors write, unless the class has a method that may write them again. */
+    /** Those that constructors write, unless recovery runs their initializers or a method that may set them. */
     private static Set<String> unset(Subject part) {
         CodeUses code = new CodeUses(part.index());
         Set<String> unset = new TreeSet<>();
@@ -51,18 +54,26 @@ final class TransientFields {
             if (RawClassFile.isPlatform(type.name())) {
                 break;
             }
+            Set<String> written = new TreeSet<>();
+            Set<String> initialized = new TreeSet<>(
+                    type.isWoven()
+                            ? Set.of()
+                            : TransientInitializers.of(type, part.index()).keySet());
             for (MethodModel method : type.methods()) {
                 if (method.annotation(AFTER_RECOVERY).isPresent()) {
                     return Set.of();
                 }
                 if (method.name().equals("<init>") && type.fields().stream().anyMatch(TransientFields::isTransient)) {
+                    Set<String> into = method.descriptor().equals(FOR_RECOVERY) ? initialized : written;
                     code.of(new Use(false, type.name(), method.name(), method.descriptor())).stream()
                             .filter(each -> each.isField() && each.owner().equals(type.name()))
                             .flatMap(each -> type.field(each.name()).stream())
                             .filter(TransientFields::isTransient)
-                            .forEach(each -> unset.add(each.name()));
+                            .forEach(each -> into.add(each.name()));
                 }
             }
+            written.removeAll(initialized);
+            unset.addAll(written);
         }
         return unset;
     }

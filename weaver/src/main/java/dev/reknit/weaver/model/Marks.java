@@ -20,7 +20,7 @@ public final class Marks {
     /** The constant of a durable class with the names of the classes that its state may have objects of, separated by commas. */
     public static final String CLASSES = PREFIX + "classes";
 
-    /** The constant that marks a durable class whose journaled calls write redo records. */
+    /** The constant that marks a durable class whose journaled calls write redo records; lists its hazards. */
     public static final String EFFECTS = PREFIX + "effects";
 
     /** The constant of a saveable class that describes its fields. */

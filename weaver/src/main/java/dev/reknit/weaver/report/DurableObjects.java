@@ -1,5 +1,6 @@
 package dev.reknit.weaver.report;
 
+import dev.reknit.JournalMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param interval after how much time: {@code 30 SECONDS}, or {@code AUTO}; null for none
  * @param keep how many checkpoints are kept
  * @param recover when an object gets its state
+ * @param callsReason why journaled calls are logged as calls; null if their effects are logged
  * @param journal the methods of which calls are written to the journal
  */
 public record DurableObjects(
@@ -23,6 +25,7 @@ public record DurableObjects(
         @Nullable String interval,
         long keep,
         String recover,
+        @Nullable String callsReason,
         List<Entry> journal) {
     /**
      * A method of which calls are written to the journal.
@@ -31,6 +34,11 @@ public record DurableObjects(
      * @param name what it is called there
      */
     public record Entry(String member, String name, long version, String durability) {}
+
+    /** The mode that the weaver has chosen; never {@code AUTO}. */
+    public JournalMode journalMode() {
+        return callsReason == null ? JournalMode.EFFECTS : JournalMode.CALLS;
+    }
 
     /** Keeps a copy. */
     public DurableObjects {

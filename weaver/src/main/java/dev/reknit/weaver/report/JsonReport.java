@@ -54,6 +54,8 @@ final class JsonReport {
         putIfKnown(object, "interval", durable.interval());
         object.put("keep", durable.keep());
         object.put("recover", durable.recover());
+        object.put("journalMode", durable.journalMode().name());
+        putIfKnown(object, "callsReason", durable.callsReason());
         object.put("journal", durable.journal().stream().map(JsonReport::of).toList());
         return object;
     }

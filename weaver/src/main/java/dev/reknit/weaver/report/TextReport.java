@@ -52,6 +52,8 @@ final class TextReport {
                 + (objects.interval() == null ? "" : ", interval=" + objects.interval())
                 + ", keep=" + objects.keep()
                 + ", recover=" + objects.recover());
+        line("  journal: " + objects.journalMode()
+                + (objects.callsReason() == null ? "" : ", because " + objects.callsReason()));
         for (DurableObjects.Entry each : objects.journal()) {
             line("  journaled: " + each.member() + " as " + each.name() + " version " + each.version() + ", "
                     + each.durability());

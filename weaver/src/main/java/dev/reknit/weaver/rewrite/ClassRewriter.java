@@ -136,6 +136,11 @@ public final class ClassRewriter extends ClassVisitor {
         loggingBodies = bodies;
     }
 
+    /** Whether the class is durable and its journaled calls are replayed. */
+    public boolean logsCalls() {
+        return plan.durable() != null && !plan.logsEffects();
+    }
+
     /** Whether scopes are opened for a method. */
     public boolean opensScopes(String name, String descriptor) {
         return plan.method(name, descriptor).filter(MethodPlan::hasState).isPresent();
@@ -354,7 +359,7 @@ public final class ClassRewriter extends ClassVisitor {
             addField(access, Marks.CLASSES, "Ljava/lang/String;", durable.member());
             JournalChoice journal = plan.journal();
             if (journal != null && journal.logsEffects()) {
-                addField(access, Marks.EFFECTS, "Z", 1);
+                addField(access, Marks.EFFECTS, "Ljava/lang/String;", HazardText.of(journal.hazards()));
             }
         }
         if (plan.replicas() != null) {

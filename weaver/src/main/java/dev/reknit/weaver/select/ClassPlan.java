@@ -89,6 +89,22 @@ public record ClassPlan(
         return null;
     }
 
+    /** Whether the class is durable and its journaled calls write redo records. */
+    public boolean logsEffects() {
+        return journal != null && journal.logsEffects();
+    }
+
+    /** The same with more problems, which count only if calls are replayed. */
+    public ClassPlan withReplayProblems(List<Problem> more) {
+        if (journal != null && journal.logsEffects()) {
+            return new ClassPlan(
+                    type, methods, fields, problems, rules, durable, refused, replicas, journal.with(more));
+        }
+        List<Problem> all = new ArrayList<>(problems);
+        all.addAll(more);
+        return new ClassPlan(type, methods, fields, all, rules, durable, refused, replicas, journal);
+    }
+
     /** The same without replicas, for some errors. */
     public ClassPlan withoutReplicas(List<Problem> errors) {
         List<Problem> all = new ArrayList<>(problems);

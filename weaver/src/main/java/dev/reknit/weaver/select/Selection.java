@@ -11,6 +11,7 @@ import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.ReadOnceTypes;
+import dev.reknit.weaver.check.ReplayCheck;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -135,12 +136,26 @@ public final class Selection {
                             + ", of which no call is checkpointed, so that nobody notices what it changes; annotate the class"
                             + " that it comes from, or override it");
         }
-        JournalChoice choice = found.hasErrors() ? null : JournalChoice.of(subject, journaledMethods(), found);
+        if (!found.hasErrors()) {
+            journal = JournalChoice.of(subject, journaledMethods(), found);
+            checkReplay(subject, found);
+        }
         problems.addAll(found.all());
         if (!found.hasErrors()) {
-            journal = choice;
             durable = whole;
             checkpointed = Durability.ofMethods(whole);
+        }
+    }
+
+    /** Configuration can replicate a class that logs effects, so its hazards are kept for the runtime to report. */
+    private void checkReplay(Subject subject, Problems found) {
+        JournalChoice choice = journal;
+        if (choice != null && choice.logsEffects()) {
+            Problems hazards = new Problems();
+            ReplayCheck.check(subject, hazards);
+            journal = choice.with(hazards.all());
+        } else if (choice != null) {
+            ReplayCheck.check(subject, found);
         }
     }
 
@@ -294,7 +309,9 @@ public final class Selection {
 
     private boolean isSound(MethodModel method, Applied applied) {
         Problems found = new Problems();
-        Checks.check(new Subject(type, method, null, applied.values(), index), found);
+        Subject subject = new Subject(type, method, null, applied.values(), index);
+        Checks.check(subject, found);
+        checkReplay(subject, found);
         for (Problem each : found.all()) {
             Problem told = origins.isElsewhere(applied) ? each.asWarning() : each;
             problems.add(applied.rule() == null ? told : told.by(applied.rule()));

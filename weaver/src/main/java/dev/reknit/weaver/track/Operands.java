@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.StackEffects;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

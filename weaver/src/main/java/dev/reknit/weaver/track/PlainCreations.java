@@ -50,7 +50,7 @@ final class PlainCreations extends ClassVisitor {
         return plain == null ? replacing : new Bypass(replacing, next, plain);
     }
 
-    private boolean isNoState(String owner, String field) {
+    boolean isNoState(String owner, String field) {
         if (owner.equals(type.name())) {
             return type.field(field).filter(each -> !State.has(each)).isPresent();
         }

@@ -1,6 +1,9 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.Initializer;
+import dev.reknit.weaver.check.TransientInitializers;
 import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
@@ -28,11 +31,13 @@ final class SavedMembers {
     private final ClassVisitor into;
     private final ClassModel type;
     private final SavedClass saved;
+    private final ClassIndex index;
 
-    SavedMembers(ClassVisitor into, ClassModel type, SavedClass saved) {
+    SavedMembers(ClassVisitor into, ClassModel type, SavedClass saved, ClassIndex index) {
         this.into = into;
         this.type = type;
         this.saved = saved;
+        this.index = index;
     }
 
     void write() {
@@ -88,8 +93,12 @@ final class SavedMembers {
     }
 
     private static void end(MethodVisitor code) {
+        end(code, STACK);
+    }
+
+    private static void end(MethodVisitor code, int stack) {
         code.visitInsn(Opcodes.RETURN);
-        code.visitMaxs(STACK, 2);
+        code.visitMaxs(stack, 2);
         code.visitEnd();
     }
 
@@ -108,7 +117,12 @@ final class SavedMembers {
             code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), "<init>", "()V", false);
         }
         take(code, true);
-        end(code);
+        int stack = STACK;
+        for (Initializer each : TransientInitializers.of(type, index).values()) {
+            each.write(code);
+            stack = Math.max(stack, each.stack());
+        }
+        end(code, stack);
     }
 
     private void save(String name, boolean finals) {

@@ -46,6 +46,7 @@ public final class TrackingRewriter extends ClassVisitor {
     private final ReferenceBridges bridges;
     private final Scan scan;
     private final PlainCreations plain;
+    private final CollectorSites collectors;
     private final @Nullable Long serialVersion;
 
     /**
@@ -78,6 +79,7 @@ public final class TrackingRewriter extends ClassVisitor {
         this.bridges = new ReferenceBridges(type, escapes.touches());
         this.scan = new Scan(type, nest, escapes, open, checkpointed);
         this.plain = PlainCreations.in(classFile, type, nest);
+        this.collectors = new CollectorSites(plain);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);
         Limits.checkMembers(2 * (type.fields().size() + type.methods().size()));
         classFile.accept(scan, 0);
@@ -90,6 +92,9 @@ public final class TrackingRewriter extends ClassVisitor {
         next.callLoggingBodies(tracking::loggingBody);
         if (tracking.saved != null && tracking.saved.classes() != null) {
             next.makeDurable(tracking.saved.classes());
+        }
+        if (!nest.saved().isEmpty() && !next.logsCalls()) {
+            classFile.accept(tracking.collectors, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         }
         return tracking;
     }
@@ -133,7 +138,10 @@ public final class TrackingRewriter extends ClassVisitor {
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         boolean isConstructor = name.equals("<init>");
-        MethodVisitor written = new Limits(super.visitMethod(access, name, descriptor, signature, exceptions));
+        MethodVisitor written = collectors.around(
+                new Limits(super.visitMethod(access, name, descriptor, signature, exceptions)),
+                name + descriptor,
+                false);
         MethodVisitor next =
                 recorded(name.equals("<clinit>") ? new InitializerApart(written, type.version()) : written);
         Scan.Found found = scan.find(name, descriptor);
@@ -189,7 +197,7 @@ public final class TrackingRewriter extends ClassVisitor {
                     .write(tracked, nest.heirs().contains(type.name()));
         }
         if (saved != null) {
-            new SavedMembers(cv, type, saved).write();
+            new SavedMembers(cv, type, saved, index).write();
         }
         if (serialVersion != null) {
             constant(0, "serialVersionUID", "J", serialVersion);
@@ -252,7 +260,7 @@ public final class TrackingRewriter extends ClassVisitor {
                     Names.scopedDescriptor(descriptor),
                     null,
                     null);
-            MethodVisitor limited = recorded(new Limits(next));
+            MethodVisitor limited = recorded(collectors.around(new Limits(next), name + descriptor, true));
             MethodVisitor code = looks(
                     plain.around(creations(limited, false), limited, name, descriptor), Looks.Code.IN_SCOPES, found);
             Barriers.Body body = body(access, name, descriptor, log, found.locals() + 1, found.checkpointed());

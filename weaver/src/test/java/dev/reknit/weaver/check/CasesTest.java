@@ -227,7 +227,11 @@ class CasesTest {
     private static List<String> check(
             ClassModel type, MethodModel method, FieldModel field, List<AnnotationValues> uses) {
         Problems problems = new Problems();
-        uses.forEach(each -> Checks.check(new Subject(type, method, field, each, INDEX), problems));
+        for (AnnotationValues each : uses) {
+            Subject subject = new Subject(type, method, field, each, INDEX);
+            Checks.check(subject, problems);
+            ReplayCheck.check(subject, problems);
+        }
         assertThat(problems.all())
                 .as("warnings that the agent logs need a code")
                 .filteredOn(each -> each.severity() == Problem.Severity.WARNING

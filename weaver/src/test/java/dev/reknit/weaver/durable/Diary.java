@@ -1,10 +1,11 @@
 package dev.reknit.weaver.durable;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 
 /** Leaves the asking for the time to another class. */
-@Checkpointed
+@Checkpointed(journal = JournalMode.CALLS)
 final class Diary {
     String last = "";
 

@@ -224,7 +224,7 @@ class DurableWeavingTest {
         Fakes.Reader rest = new Fakes.Reader(others.values);
         ((Fakes.Saved) made).reknit$load(rest);
         assertThat(rest.values).isEmpty();
-        assertThat(made.toString()).isEqualTo(order.toString().replace("cached []", "null null"));
+        assertThat(made.toString()).isEqualTo(order.toString().replace("cached []", "cached null"));
     }
 
     @Test
@@ -257,7 +257,7 @@ class DurableWeavingTest {
                         "chance()");
         assertThat(loader.report("OrderBook").problems())
                 .extracting(each -> each.member())
-                .containsExactly("", "plain()"); // That of the class is about a transient field.
+                .containsExactly("plain()"); // That of the class is about a transient field.
     }
 
     @Test
@@ -267,7 +267,8 @@ class DurableWeavingTest {
         DurableObjects durable = loader.report("OrderBook").durable();
 
         assertThat(durable)
-                .isEqualTo(new DurableObjects("book", "market", "default", 10, null, 3, "AUTO", durable.journal()));
+                .isEqualTo(
+                        new DurableObjects("book", "market", "default", 10, null, 3, "AUTO", null, durable.journal()));
         assertThat(durable.journal())
                 .contains(
                         new Entry("place(Object,int,long,double,boolean)", "place", 2, "SYNC"),

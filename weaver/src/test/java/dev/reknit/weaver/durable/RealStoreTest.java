@@ -48,13 +48,13 @@ class RealStoreTest {
         }
     }
 
-    /** What is transient or ephemeral, no constructor gives to an object that is made from the store. */
+    /** A recovered part gets its transient constant, but no ephemeral value. */
     private static String withoutWhatIsNotSaved(Book book) {
-        return book.toString().replace("cached []", "null null");
+        return book.toString().replace("cached []", "cached null");
     }
 
     @Test
-    void journaledCalls_areRunAgain() throws Exception {
+    void journaledCalls_areRecovered() throws Exception {
         String then;
         try (World world = new World()) {
             Book book = world.book();

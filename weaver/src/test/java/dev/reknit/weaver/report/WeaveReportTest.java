@@ -133,6 +133,7 @@ class WeaveReportTest {
                         "30 SECONDS",
                         2,
                         "AUTO",
+                        "onDivergence is set",
                         List.of(new DurableObjects.Entry("book(Order)", "book", 2, "SYNC")))));
         return report;
     }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The durable objects of an environment, by their stores. Safe for use by several threads. */
 final class Durables {
     private final Environment environment;
+    private final ReplayHazards hazards;
     private final Map<String, DurableStore> stores = new HashMap<>();
 
     /** Those of shared stores, of which each has a store of its own. */
@@ -40,6 +41,7 @@ final class Durables {
 
     private Durables(Environment environment) {
         this.environment = environment;
+        hazards = new ReplayHazards(environment);
     }
 
     static Durables of(Environment environment) {
@@ -53,6 +55,7 @@ final class Durables {
      */
     void constructed(Object self, DurableClass type) {
         ReplicatedStore replicated = replicated(type);
+        hazards.check(type.type(), replicated != null);
         if (replicated != null) {
             Identity identity = type.identityOf(self);
             replicated.before(SharedObjects.member(identity), before -> recoverFrom(before, self, type, identity));
@@ -68,6 +71,7 @@ final class Durables {
             throw new IllegalStateException(type.type().getName() + " is @Redundant, and its store " + type.store()
                     + " keeps a replica on each machine already; take @Redundant off the class");
         }
+        hazards.check(type.type(), false);
         constructed(replicas.primary().self(), type, replicas);
     }
 

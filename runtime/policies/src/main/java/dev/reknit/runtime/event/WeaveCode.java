@@ -26,7 +26,8 @@ public enum WeaveCode implements Condition {
     STATE_ARGUMENT_OVERWRITTEN("recovery overwrites a constructor argument"),
     STATE_CONSTANT_COPIED("constant is recovered as a copy"),
     STATE_CONSTANT_MUTABLE("changes to a constant are not saved"),
-    STATE_TRANSIENT_UNSET("transient fields are unset after recovery");
+    STATE_TRANSIENT_UNSET("transient fields are unset after recovery"),
+    JOURNAL_LOGS_CALLS("durable class logs calls instead of effects");
 
     @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
     private final Definition definition;

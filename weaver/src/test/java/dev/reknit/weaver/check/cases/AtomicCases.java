@@ -161,9 +161,8 @@ final class AtomicCases {
 
         @Atomic
         @Journaled
-        @Expect(
-                "error: @Atomic: cannot go with @Journaled: what the call changes is saved as a whole, and is not run again;"
-                        + " take @Journaled off")
+        @Expect("error: @Atomic: cannot go with @Journaled: an atomic call is durable when it returns;"
+                + " take @Journaled off")
         void both() {
             total++;
         }

@@ -120,11 +120,12 @@ final class DurableCases {
     }
 
     static class Locked {
-        private final transient ReentrantLock lock = new ReentrantLock();
+        private final transient ReentrantLock lock = new ReentrantLock(System.nanoTime() > 0);
     }
 
     static class LockedAccount extends Locked {
-        private transient int tries = 3;
+        private transient int tries = Runtime.version().feature();
+        private transient int initialized = 3;
         private transient int hash;
         private @Ephemeral int reads = 1;
     }
@@ -249,8 +250,8 @@ final class DurableCases {
 
         @Journaled
         @Expect(
-                "error: @Journaled: returns a stage: when the call is run again, those after it would not wait for it to"
-                        + " complete; annotate a method that returns when the change is done")
+                "error: @Journaled: returns a stage: changes that it makes after the call has returned would not be in the"
+                        + " journal; annotate a method that returns when the change is done")
         CompletableFuture<Void> written() {
             return new CompletableFuture<>();
         }

@@ -101,7 +101,7 @@ final class JournaledCases {
         @Checkpointed(arguments = true)
         @Expect(
                 "error: @Journaled: cannot go with @Checkpointed on the method: a call that throws did not happen, whatever it"
-                        + " threw, and its arguments are in the journal as they were; take @Checkpointed off the method")
+                        + " threw; take @Checkpointed off the method")
         void both(List<String> names) {}
 
         @Journaled

@@ -1,4 +1,4 @@
-package dev.reknit.weaver.track;
+package dev.reknit.weaver.model;
 
 import net.bytebuddy.jar.asm.Opcodes;
 
@@ -6,7 +6,7 @@ import net.bytebuddy.jar.asm.Opcodes;
  * How many slots of stack the instructions without operands take and leave, but for those that only move
  * what is there. The Java Virtual Machine Specification, section 6.5.
  */
-final class StackEffects {
+public final class StackEffects {
     private static final byte[] TAKEN = new byte[Opcodes.MONITOREXIT + 1];
     private static final byte[] LEFT = new byte[Opcodes.MONITOREXIT + 1];
 
@@ -66,11 +66,13 @@ final class StackEffects {
         }
     }
 
-    static int taken(int opcode) {
+    /** The slots that an instruction takes. */
+    public static int taken(int opcode) {
         return TAKEN[opcode];
     }
 
-    static int left(int opcode) {
+    /** The slots that an instruction leaves. */
+    public static int left(int opcode) {
         return LEFT[opcode];
     }
 }

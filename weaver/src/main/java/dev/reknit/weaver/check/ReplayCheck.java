@@ -1,0 +1,132 @@
+package dev.reknit.weaver.check;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+
+/** The additional rules for journaled methods whose calls are logged and replayed. */
+public final class ReplayCheck {
+    private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
+
+    private ReplayCheck() {}
+
+    /** Checks a durable class or a journaled method, and ignores other subjects. */
+    public static void check(Subject subject, Problems problems) {
+        MethodModel method = subject.method();
+        if (method == null && subject.annotation().type() == Checkpointed.class) {
+            checkPrivateMethods(subject, problems);
+        } else if (method != null && subject.annotation().type() == Journaled.class) {
+            JournaledCheck.checkArguments(subject, method, problems);
+            checkSources(subject, method, problems);
+            Surroundings.check(subject, problems);
+            StaticInputs.check(subject, problems);
+            HashOrder.check(subject, problems);
+            SaltedOrder.check(subject, problems);
+            if (subject.index()
+                    .annotation(subject.type(), ReplicatedCheck.ANNOTATION)
+                    .isEmpty()) {
+                warnOfOutside(subject, problems);
+            }
+        }
+    }
+
+    /** Private methods and lambdas are replayed with the journaled methods that call them. */
+    private static void checkPrivateMethods(Subject at, Problems problems) {
+        List<MethodModel> methods = at.type().methods();
+        if (methods.stream().noneMatch(ReplayCheck::isJournaled)) {
+            return;
+        }
+        for (MethodModel each : methods) {
+            if (each.has(Opcodes.ACC_PRIVATE) && !isJournaled(each)) {
+                Subject method = new Subject(at.type(), each, null, at.annotation(), at.index());
+                each.unrecorded().forEach(source -> warnOfSource(method, source, problems));
+            }
+        }
+    }
+
+    private static boolean isJournaled(MethodModel method) {
+        return method.annotation(JournaledCheck.ANNOTATION).isPresent();
+    }
+
+    /** Side effects happen again during recovery, and answers may be others. For replicated objects that is an error. */
+    private static void warnOfOutside(Subject subject, Problems problems) {
+        for (String each : Outside.places(subject)) {
+            problems.warning(
+                    WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
+                    subject,
+                    "reaches " + each
+                            + ", and does so again when the call is run again after a crash; let the caller do that, or use an Outbox");
+        }
+        Set<String> fields = new TreeSet<>();
+        Surroundings.forEachField(subject, field -> {
+            if (!field.isStatic()
+                    && (field.access() & Opcodes.ACC_SYNTHETIC) == 0
+                    && !State.has(field)
+                    && !isHarmless(field)
+                    && !isDurable(subject, field)) {
+                fields.add(field.name());
+            }
+        });
+        if (!fields.isEmpty()) {
+            problems.warning(
+                    WeaveCode.REPLAY_USES_UNSAVED_FIELD,
+                    subject,
+                    "uses what is not saved (" + String.join(", ", fields)
+                            + "), and does so again when the call is run again after a crash, before"
+                            + " the object's @AfterRecovery; let the caller do that, or use @Atomic in place of @Journaled, which saves values and never runs again");
+        }
+    }
+
+    /** {@link Surroundings} tells of those. */
+    private static boolean isDurable(Subject subject, FieldModel field) {
+        Type type = Type.getType(field.descriptor());
+        ClassModel found = type.getSort() == Type.OBJECT
+                ? subject.index().find(type.getInternalName()).orElse(null)
+                : null;
+        return found != null && subject.index().annotation(found, CHECKPOINTED).isPresent();
+    }
+
+    /** Logs, meters, locks, and the clock, which is recorded. */
+    private static boolean isHarmless(FieldModel field) {
+        String type = field.descriptor();
+        return type.endsWith("Logger;")
+                || type.endsWith("/logging/Log;")
+                || type.startsWith("Lio/micrometer/")
+                || type.startsWith("Ljava/util/concurrent/locks/")
+                || type.equals("Ljava/lang/Object;")
+                || type.equals("Ljava/time/Clock;")
+                || type.equals("Ljava/time/InstantSource;");
+    }
+
+    /** A mistake is certain where there is a source that is recorded, and as good. */
+    private static void checkSources(Subject subject, MethodModel method, Problems problems) {
+        for (String each : method.unrecorded()) {
+            if (each.startsWith("ThreadLocalRandom")) {
+                problems.error(
+                        subject,
+                        "asks " + each
+                                + ", which gives other numbers when the call is run again; use new Random(), which"
+                                + " does not");
+            } else {
+                warnOfSource(subject, each, problems);
+            }
+        }
+    }
+
+    static void warnOfSource(Subject subject, String source, Problems problems) {
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                subject,
+                "asks " + source
+                        + ", which gives something else when the call is run again; let the caller ask, and pass"
+                        + " what it got");
+    }
+}

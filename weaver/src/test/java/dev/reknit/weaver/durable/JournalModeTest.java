@@ -1,0 +1,97 @@
+package dev.reknit.weaver.durable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.JournalMode;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.Marks;
+import dev.reknit.weaver.report.ClassReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JournalModeTest {
+    private static final DurableLoader LOADER = new DurableLoader(Modes.class, UnaryOperator.identity());
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Unreplayable", "Tokens", "StrictEffects", "Rebuilt", "Cached"})
+    void classThatNeedsNoReplay_logsEffects_withoutProblems(String name) throws Exception {
+        assertThat(report(name).problems()).isEmpty();
+        assertThat(report(name).durable().journalMode()).isEqualTo(JournalMode.EFFECTS);
+        assertThat(LOADER.nested(name).getDeclaredField(Marks.EFFECTS).isSynthetic())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Calls, journal = CALLS",
+        "BelowCalls, Modes$Calls",
+        "Strict, onDivergence",
+        "Clustered, Replicated",
+        "Indexed, '(index, last)'"
+    })
+    void classThatNeedsReplay_logsCalls_withTheReason(String name, String reason) throws Exception {
+        assertThat(report(name).durable().callsReason()).contains(reason);
+        assertThat(LOADER.nested(name).getDeclaredFields())
+                .noneMatch(each -> each.getName().equals(Marks.EFFECTS));
+    }
+
+    @Test
+    void inferredChoice_isAWarning_andEnablesTheReplayChecks() throws Exception {
+        assertThat(report("Indexed").problems())
+                .map(Problem::code)
+                .containsExactly(WeaveCode.JOURNAL_LOGS_CALLS, WeaveCode.REPLAY_USES_UNSAVED_FIELD);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EffectsBelowCalls, journal = EFFECTS", "StoresArguments, argument 1", "ReplaysArguments, argument 1"})
+    void impossibleRequest_isAnError(String name, String place) throws Exception {
+        assertThat(report(name).problems())
+                .anyMatch(each ->
+                        each.severity() == Problem.Severity.ERROR && each.line().contains(place));
+    }
+
+    @Test
+    void hazards_areReportedAtRunTime_onlyIfCallsAreLogged(@TempDir Path folder) throws Exception {
+        Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+        List<Object> codes = new CopyOnWriteArrayList<>();
+        environment.add(event -> codes.add(event.eventCode()));
+        try (Environment.Binding binding = environment.bind();
+                Stores stores = Stores.of(environment)) {
+            stores.bind(Stores.DEFAULT, FolderStore.open(folder, FolderStoreSettings.DEFAULTS));
+            construct("Tokens");
+            construct("Unreplayable");
+            assertThat(codes).doesNotContain(WeaveCode.REPLAY_INPUT_UNRECORDED);
+
+            construct("Calls");
+            assertThat(codes).containsOnlyOnce(WeaveCode.REPLAY_INPUT_UNRECORDED);
+            assertThatThrownBy(() -> construct("CallsBelowUnreplayable"))
+                    .cause()
+                    .hasMessageContaining("set(Supplier)");
+        }
+    }
+
+    private static void construct(String name) throws Exception {
+        var constructor = LOADER.nested(name).getDeclaredConstructor();
+        constructor.setAccessible(true);
+        constructor.newInstance();
+    }
+
+    private static ClassReport report(String name) throws Exception {
+        LOADER.nested(name);
+        return LOADER.report(name);
+    }
+}

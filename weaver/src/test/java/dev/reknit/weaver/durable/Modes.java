@@ -1,0 +1,126 @@
+package dev.reknit.weaver.durable;
+
+import dev.reknit.AfterRecovery;
+import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
+import dev.reknit.Journaled;
+import dev.reknit.OnDivergence;
+import dev.reknit.Replicated;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** Durable classes for each reason to choose a journal mode. */
+final class Modes {
+    private Modes() {}
+
+    @Checkpointed
+    static class Unreplayable {
+        private String text;
+
+        @Journaled
+        void set(Supplier<String> source) {
+            text = source.get() + ThreadLocalRandom.current().nextInt();
+        }
+    }
+
+    @Checkpointed(journal = JournalMode.CALLS)
+    static class CallsBelowUnreplayable extends Unreplayable {}
+
+    @Checkpointed
+    static class Tokens {
+        private long token;
+
+        @Journaled
+        void issue() {
+            token = new SecureRandom().nextLong();
+        }
+    }
+
+    @Checkpointed(journal = JournalMode.CALLS)
+    static class Calls extends Tokens {}
+
+    @Checkpointed
+    static class BelowCalls extends Calls {}
+
+    @Checkpointed(journal = JournalMode.EFFECTS)
+    static class EffectsBelowCalls extends Calls {}
+
+    @Checkpointed(onDivergence = OnDivergence.REFUSE)
+    static class Strict {}
+
+    @Checkpointed(onDivergence = OnDivergence.REFUSE, journal = JournalMode.EFFECTS)
+    static class StrictEffects {}
+
+    @Replicated
+    @Checkpointed
+    static class Clustered {}
+
+    @Checkpointed
+    static class StoresArguments {
+        @Journaled(arguments = true)
+        void run(Runnable task) {}
+    }
+
+    @Checkpointed(journal = JournalMode.CALLS)
+    static class ReplaysArguments {
+        @Journaled
+        void run(Runnable task) {}
+    }
+
+    @Checkpointed
+    static class Indexed {
+        private final Map<String, String> saved = new HashMap<>();
+        private final transient Map<String, String> index = new HashMap<>();
+        private transient String last;
+
+        @Journaled
+        void add(List<String> names) {
+            names.forEach(each -> index.put(saved.get(each), each));
+            last = names.get(0);
+        }
+    }
+
+    @Checkpointed
+    static class Rebuilt {
+        private transient String last;
+
+        @Journaled
+        void add(String name) {
+            last = name;
+        }
+
+        @AfterRecovery
+        void rebuild() {}
+    }
+
+    @Checkpointed
+    static class Cached {
+        private final Map<String, Long> saved = new HashMap<>();
+        private final transient Map<String, AtomicLong> index = new HashMap<>();
+        private final transient ByteBuffer view = ByteBuffer.allocate(1);
+        private transient List<String> lazy;
+        private transient String text;
+
+        @Journaled
+        void count(String name) {
+            saved.put(name, index.computeIfAbsent(name, any -> new AtomicLong()).incrementAndGet());
+            view.put(0, (byte) 1);
+            names().add(name);
+            text = null;
+        }
+
+        private List<String> names() {
+            if (lazy == null) {
+                lazy = new ArrayList<>(saved.keySet());
+            }
+            return lazy;
+        }
+    }
+}
