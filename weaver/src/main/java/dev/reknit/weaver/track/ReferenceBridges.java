@@ -1,6 +1,10 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.check.State;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.MethodModel;
+import java.lang.invoke.LambdaMetafactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives method references the {@linkplain TouchBarriers barriers} that a direct call would have, by a static method in
- * between. Serializable references stay as they are, since their serial form names the method.
+ * between. Serializable references stay as they are, since their serial form names the method. The same kind
+ * of method registers the source of a view that code may keep.
  */
 final class ReferenceBridges {
-    private static final int STACK = 3;
+    private static final int STACK = 5;
 
     private final ClassModel type;
     private final TouchRules rules;
@@ -28,7 +33,7 @@ final class ReferenceBridges {
     /** By target and descriptor. */
     private final Map<String, Bridge> bridges = new LinkedHashMap<>();
 
-    private record Bridge(String name, String descriptor, Handle target, int line) {}
+    private record Bridge(String name, String descriptor, Handle target, int line, boolean registersView) {}
 
     ReferenceBridges(ClassModel type, TouchRules rules) {
         this.type = type;
@@ -36,7 +41,8 @@ final class ReferenceBridges {
     }
 
     /** Redirects the references of one method. */
-    MethodVisitor around(MethodVisitor next) {
+    MethodVisitor around(MethodVisitor next, String method, String methodDescriptor) {
+        boolean keepsViews = mayKeepViews(type.method(method, methodDescriptor).orElseThrow());
         return new MethodVisitor(OpenedClassReader.ASM_API, next) {
             private int line;
 
@@ -47,25 +53,63 @@ final class ReferenceBridges {
             }
 
             @Override
+            public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+                boolean isVirtual = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
+                if (keepsViews && isVirtual && rules.returnsView(owner, name)) {
+                    int tag = isInterface ? Opcodes.H_INVOKEINTERFACE : Opcodes.H_INVOKEVIRTUAL;
+                    Handle bridge =
+                            bridge(new Handle(tag, owner, name, descriptor, isInterface), new Type[0], line, true);
+                    super.visitMethodInsn(Opcodes.INVOKESTATIC, type.name(), bridge.getName(), bridge.getDesc(), false);
+                } else {
+                    super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+                }
+            }
+
+            @Override
             public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
                 Object[] replaced = arguments;
                 if (bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory")
-                        && bootstrap.getName().equals("metafactory")
+                        && !isSerializable(arguments)
                         && arguments[1] instanceof Handle target
                         && barriers(target) != null) {
                     replaced = arguments.clone();
-                    replaced[1] = bridge(target, Type.getArgumentTypes(descriptor), line);
+                    replaced[1] = bridge(target, Type.getArgumentTypes(descriptor), line, false);
                 }
                 super.visitInvokeDynamicInsn(name, descriptor, bootstrap, replaced);
             }
         };
     }
 
+    private static boolean isSerializable(Object[] arguments) {
+        return arguments.length > 3
+                && arguments[3] instanceof Integer flags
+                && (flags & LambdaMetafactory.FLAG_SERIALIZABLE) != 0;
+    }
+
+    /** Whether a method rebuilds or assigns references that are not saved. */
+    private boolean mayKeepViews(MethodModel method) {
+        for (MethodModel.FieldWrite each : method.writes()) {
+            FieldModel field = type.field(each.field()).orElse(null);
+            if (field != null
+                    && !field.isStatic()
+                    && !State.has(field)
+                    && field.descriptor().length() > 1) {
+                return true;
+            }
+        }
+        return !type.isInterface()
+                && method.annotation("Ldev/reknit/AfterRecovery;").isPresent();
+    }
+
     private TouchRules.Barrier @Nullable [] barriers(Handle target) {
         int opcode = opcode(target);
-        return opcode == Opcodes.INVOKESPECIAL
+        return opcode == Opcodes.INVOKESPECIAL && !constructs(target)
                 ? null
                 : rules.of(opcode, target.getOwner(), target.getName(), target.getDesc());
+    }
+
+    private static boolean constructs(Handle target) {
+        return target.getTag() == Opcodes.H_NEWINVOKESPECIAL;
     }
 
     private static int opcode(Handle target) {
@@ -77,18 +121,18 @@ final class ReferenceBridges {
         };
     }
 
-    private Handle bridge(Handle target, Type[] captured, int line) {
+    private Handle bridge(Handle target, Type[] captured, int line, boolean registersView) {
         List<Type> parameters = new ArrayList<>(List.of(Type.getArgumentTypes(target.getDesc())));
-        if (target.getTag() != Opcodes.H_INVOKESTATIC) {
+        if (target.getTag() != Opcodes.H_INVOKESTATIC && !constructs(target)) {
             // A captured argument of a static method must have exactly the type of its parameter.
             parameters.add(0, captured.length > 0 ? captured[0] : Type.getObjectType(target.getOwner()));
         }
-        String descriptor =
-                Type.getMethodDescriptor(Type.getReturnType(target.getDesc()), parameters.toArray(new Type[0]));
-        String key = target + descriptor;
+        Type result = constructs(target) ? Type.getObjectType(target.getOwner()) : Type.getReturnType(target.getDesc());
+        String descriptor = Type.getMethodDescriptor(result, parameters.toArray(new Type[0]));
+        String key = target + descriptor + registersView;
         Bridge bridge = bridges.get(key);
         if (bridge == null) {
-            bridge = new Bridge(Names.REFERENCE + bridges.size(), descriptor, target, line);
+            bridge = new Bridge(Names.REFERENCE + bridges.size(), descriptor, target, line, registersView);
             bridges.put(key, bridge);
         }
         return new Handle(Opcodes.H_INVOKESTATIC, type.name(), bridge.name(), descriptor, type.isInterface());
@@ -107,17 +151,27 @@ final class ReferenceBridges {
         Label start = new Label();
         code.visitLabel(start);
         code.visitLineNumber(bridge.line(), start);
+        Handle target = bridge.target();
+        if (constructs(target)) {
+            code.visitTypeInsn(Opcodes.NEW, target.getOwner());
+            code.visitInsn(Opcodes.DUP);
+        }
         int slots = 0;
         for (Type each : Type.getArgumentTypes(bridge.descriptor())) {
             code.visitVarInsn(each.getOpcode(Opcodes.ILOAD), slots);
             slots += each.getSize();
         }
-        Handle target = bridge.target();
         TouchRules.Barrier[] barriers = Objects.requireNonNull(barriers(target));
         int locals = new TouchBarriers(code, -1)
                 .before(opcode(target), target.getOwner(), target.getName(), target.getDesc(), barriers, slots);
         code.visitMethodInsn(
                 opcode(target), target.getOwner(), target.getName(), target.getDesc(), target.isInterface());
+        if (bridge.registersView()) {
+            code.visitInsn(Opcodes.DUP);
+            code.visitVarInsn(Opcodes.ALOAD, 0);
+            code.visitMethodInsn(
+                    Opcodes.INVOKESTATIC, Names.TOUCH_LOG, "viewed", "(Ljava/lang/Object;Ljava/lang/Object;)V", false);
+        }
         code.visitInsn(Type.getReturnType(bridge.descriptor()).getOpcode(Opcodes.IRETURN));
         code.visitMaxs(slots + STACK, locals);
         code.visitEnd();

@@ -28,7 +28,12 @@ record TouchBarriers(MethodVisitor code, int log) {
             code.visitVarInsn(arguments[i].getOpcode(Opcodes.ISTORE), next);
             next += arguments[i].getSize();
         }
-        touch(barriers[0]);
+        if (opcode == Opcodes.INVOKESTATIC && barriers[0] == Barrier.CALLING) {
+            code.visitLdcInsn(Type.getObjectType(owner));
+            call("calling", OBJECT, "V");
+        } else {
+            touch(barriers[0]);
+        }
         for (int i = 0; i < arguments.length; i++) {
             if (barriers[i + 1] == Barrier.PASSING) {
                 if (opcode == Opcodes.INVOKESTATIC || name.equals("<init>")) {

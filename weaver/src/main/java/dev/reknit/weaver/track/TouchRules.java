@@ -1,7 +1,9 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,6 +55,11 @@ final class TouchRules {
     /** Endings of the names of the collection types in {@code java.util} and below. */
     private static final List<String> COLLECTIONS =
             words("Collection List Set Map Queue Deque Vector Stack Hashtable Entry KeySetView");
+
+    private static final List<String> VIEWS = words("""
+            keySet values entrySet subList navigableKeySet descendingKeySet descendingMap descendingSet headMap tailMap
+            subMap headSet tailSet subSet reversed sequencedKeySet sequencedValues sequencedEntrySet
+            """);
 
     /** Prefixes of the other mutable types that can be state. */
     private static final List<String> MUTABLE = words("""
@@ -146,7 +153,8 @@ final class TouchRules {
         } else if (!escapes.isLogged(opcode, owner, name, descriptor)) {
             ofApplication(owner, name, descriptor, barriers);
         }
-        if (opcode == Opcodes.INVOKESTATIC || name.equals("<init>")) {
+        if (name.equals("<init>")
+                || (opcode == Opcodes.INVOKESTATIC && !(barriers[0] == Barrier.CALLING && hasStaticState(owner)))) {
             barriers[0] = Barrier.NONE;
         }
         boolean any = barriers[0] != Barrier.NONE;
@@ -157,6 +165,29 @@ final class TouchRules {
             any |= barriers[i + 1] != Barrier.NONE;
         }
         return any ? barriers : null;
+    }
+
+    private boolean hasStaticState(String owner) {
+        ClassModel callee =
+                Application.of(type.name()).has(owner) ? index.find(owner).orElse(null) : null;
+        if (callee == null || (callee.access() & Opcodes.ACC_ENUM) != 0) {
+            return false;
+        }
+        for (FieldModel each : callee.fields()) {
+            Type of = Type.getType(each.descriptor());
+            if ((each.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_STATIC
+                    && of.getSort() >= Type.ARRAY
+                    && !Escapes.isValue(of)
+                    && !each.descriptor().endsWith("Logger;")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a method returns a view that writes to its receiver. */
+    boolean returnsView(String owner, String name) {
+        return enabled && VIEWS.contains(name) && isCollection(owner);
     }
 
     private static void ofJdk(int opcode, String owner, String name, Type[] arguments, Barrier[] barriers) {

@@ -142,8 +142,8 @@ public final class TrackingRewriter extends ClassVisitor {
                 new Limits(super.visitMethod(access, name, descriptor, signature, exceptions)),
                 name + descriptor,
                 false);
-        MethodVisitor next =
-                recorded(name.equals("<clinit>") ? new InitializerApart(written, type.version()) : written);
+        MethodVisitor next = recorded(
+                name.equals("<clinit>") ? new InitializerApart(written, type.version()) : written, name, descriptor);
         Scan.Found found = scan.find(name, descriptor);
         MethodVisitor code = looks(
                 plain.around(creations(next, isConstructor), next, name, descriptor),
@@ -163,8 +163,8 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     /** Where objects outlive the process, time and chance come from the journal, or go into it; and it matters which orders calls meet. */
-    private MethodVisitor recorded(MethodVisitor next) {
-        MethodVisitor bridged = bridges.around(next);
+    private MethodVisitor recorded(MethodVisitor next, String name, String descriptor) {
+        MethodVisitor bridged = bridges.around(next, name, descriptor);
         return nest.saved().isEmpty() ? bridged : new RecordedCalls(new Iterations(bridged, type.name()));
     }
 
@@ -260,7 +260,8 @@ public final class TrackingRewriter extends ClassVisitor {
                     Names.scopedDescriptor(descriptor),
                     null,
                     null);
-            MethodVisitor limited = recorded(collectors.around(new Limits(next), name + descriptor, true));
+            MethodVisitor limited =
+                    recorded(collectors.around(new Limits(next), name + descriptor, true), name, descriptor);
             MethodVisitor code = looks(
                     plain.around(creations(limited, false), limited, name, descriptor), Looks.Code.IN_SCOPES, found);
             Barriers.Body body = body(access, name, descriptor, log, found.locals() + 1, found.checkpointed());

@@ -69,7 +69,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         if (type.isArray()) {
             return new PartLayout(Role.MUTABLE, List.of(JdkCodecs.array(type)));
         }
-        if (Enum.class.isAssignableFrom(type) || (type.isHidden() && TouchLog.hasBarriers(type))) {
+        if (Enum.class.isAssignableFrom(type)) {
             return IGNORED;
         }
         boolean tracked = type.getPackageName().equals(TRACKED_COLLECTIONS);
@@ -110,12 +110,17 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
 
     private static PartLayout ofApplication(Class<?> type) {
         boolean fixed = type.isRecord() || type.isHidden();
+        // A woven lambda logs its writes, except those to captured arrays if another thread runs it.
+        boolean onlyArrays = type.isHidden() && TouchLog.hasBarriers(type);
         List<Field> fields = new ArrayList<>();
         Class<?> each = GeneratedClasses.bean(type);
         for (; !TypeRules.isJdk(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if (CaptureLayouts.isState(field) && !(fixed && isValue(field.getType())) && field.trySetAccessible()) {
+                if (CaptureLayouts.isState(field)
+                        && (!onlyArrays || field.getType().isArray())
+                        && !(fixed && isValue(field.getType()))
+                        && field.trySetAccessible()) {
                     fields.add(field);
                 }
             }
@@ -128,7 +133,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         return codecs.isEmpty() ? IGNORED : new PartLayout(fixed ? Role.HOLDER : mutable, List.copyOf(codecs));
     }
 
-    private static boolean isValue(Class<?> type) {
+    static boolean isValue(Class<?> type) {
         return type.isEnum() || CapturableTypes.verdict(type.getName()).kind() == CapturableTypes.Kind.SHARED;
     }
 }

@@ -134,6 +134,16 @@ public abstract class StateParts {
         return Objects.requireNonNull(candidates.get(object, any -> new Candidate()));
     }
 
+    /** Whether an object is known to be a part of any of several states. */
+    static boolean isKnown(List<StateParts> owners, Object object) {
+        for (int i = 0; i < owners.size(); i++) {
+            if (owners.get(i).isKnown(object)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The membership in any of several states. */
     static Membership membership(List<StateParts> owners, Object object) {
         Membership best = Membership.OUTSIDE;

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
+import java.io.Serializable;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -22,6 +23,9 @@ public final class TouchLog {
     private static final ClassValue<Boolean> HAS_BARRIERS = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
+            if (type.isHidden() && Serializable.class.isAssignableFrom(type)) {
+                return false; // It may be a method reference, which keeps its target for the sake of its serial form.
+            }
             try {
                 return hasMarker(type.isHidden() || type.isInterface() ? type.getNestHost() : type);
             } catch (NoSuchFieldException | LinkageError unwoven) {
@@ -52,10 +56,18 @@ public final class TouchLog {
         }
     }
 
-    /** A method outside of the JDK is about to be called on an object. */
+    /** A method outside of the JDK is about to be called on an object, or on a class that has static state. */
     public static void calling(@Nullable Object receiver, @Nullable UndoLog log) {
-        if (log != null && receiver != null && !HAS_BARRIERS.get(receiver.getClass())) {
+        if (log != null && receiver != null && !hasBarriers(receiver)) {
             log.touches().touch(receiver, PartWalk.Depth.UNTRACKED);
+            log.touches().touchKept(receiver);
+        }
+    }
+
+    /** Code has obtained a view of a collection, and may keep it. Called outside of scopes, too. */
+    public static void viewed(@Nullable Object view, Object source) {
+        if (view != null && TypeRules.isJdk(view.getClass())) {
+            StoredViews.add(view, source);
         }
     }
 
@@ -77,32 +89,37 @@ public final class TouchLog {
 
     /** Wraps a function to which a collection or stream will pass its elements, unless it has barriers itself. */
     public static <T> @Nullable Consumer<T> callback(@Nullable Consumer<T> code, @Nullable UndoLog log) {
-        return log == null || code == null || hasBarriers(code) ? code : each -> code.accept(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.accept(passed(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, U> @Nullable BiConsumer<T, U> callback(@Nullable BiConsumer<T, U> code, @Nullable UndoLog log) {
-        return log == null || code == null || hasBarriers(code)
+        return code == null || !needsWrapper(code, log)
                 ? code
                 : (first, second) -> code.accept(passed(first), passed(second));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, R> @Nullable Function<T, R> callback(@Nullable Function<T, R> code, @Nullable UndoLog log) {
-        return log == null || code == null || hasBarriers(code) ? code : each -> code.apply(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(passed(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T> @Nullable UnaryOperator<T> callback(@Nullable UnaryOperator<T> code, @Nullable UndoLog log) {
-        return log == null || code == null || hasBarriers(code) ? code : each -> code.apply(passed(each));
+        return code == null || !needsWrapper(code, log) ? code : each -> code.apply(passed(each));
     }
 
     /** As {@link #callback(Consumer, UndoLog)}. */
     public static <T, U, R> @Nullable BiFunction<T, U, R> callback(
             @Nullable BiFunction<T, U, R> code, @Nullable UndoLog log) {
-        return log == null || code == null || hasBarriers(code)
+        return code == null || !needsWrapper(code, log)
                 ? code
                 : (first, second) -> code.apply(passed(first), passed(second));
+    }
+
+    private static boolean needsWrapper(Object code, @Nullable UndoLog log) {
+        calling(code, log);
+        return log != null && !hasBarriers(code);
     }
 
     /** Looks the log up, since a stream may run later or on another thread. */

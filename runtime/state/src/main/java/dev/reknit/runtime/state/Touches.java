@@ -6,7 +6,11 @@ import dev.reknit.runtime.state.StateParts.Membership;
 import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,9 @@ final class Touches {
     /** The last objects that were created or copied in the epoch {@link #skippedIn}, as a ring. */
     private final @Nullable Object[] skipped = new @Nullable Object[4];
 
+    /** The unwoven receivers whose kept parts were copied in that epoch; null if there are none. */
+    private @Nullable Set<Object> searched;
+
     private long skippedIn;
     private int nextSkipped;
 
@@ -56,14 +63,19 @@ final class Touches {
 
     /** An object needs no copy in the innermost scope. */
     void skip(Object object) {
+        enterEpoch();
+        skipped[nextSkipped++ & (skipped.length - 1)] = object;
+    }
+
+    private void enterEpoch() {
         if (skippedIn != log.epoch()) {
             clearSkipped();
             skippedIn = log.epoch();
         }
-        skipped[nextSkipped++ & (skipped.length - 1)] = object;
     }
 
     void clearSkipped() {
+        searched = null;
         Arrays.fill(skipped, null);
     }
 
@@ -76,8 +88,11 @@ final class Touches {
         return false;
     }
 
-    /** The array of a buffer that shows it; else the object itself. */
+    /** The array behind a buffer, or the collection behind a stored view; else the object itself. */
     static Object storage(Object object) {
+        if (object instanceof Collection || object instanceof Map) {
+            return StoredViews.sourceOf(object);
+        }
         return object instanceof Buffer buffer && buffer.hasArray() ? buffer.array() : object;
     }
 
@@ -101,6 +116,34 @@ final class Touches {
                 UndoLog.resume(paused);
             }
         }
+    }
+
+    /** Copies the parts that an unwoven object or class has kept. */
+    void touchKept(Object holder) {
+        if (!KeptParts.mayBeIn(holder)
+                || !findOwners()
+                || StateParts.isKnown(owners, holder)
+                || !isFirstSearch(holder)) {
+            return;
+        }
+        List<Object> parts;
+        UndoLog paused = UndoLog.pause();
+        try {
+            parts = KeptParts.in(holder, owners);
+        } finally {
+            UndoLog.resume(paused);
+        }
+        for (Object each : parts) {
+            touch(each, Depth.OBJECT);
+        }
+    }
+
+    private boolean isFirstSearch(Object holder) {
+        enterEpoch();
+        if (searched == null) {
+            searched = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        }
+        return searched.add(holder);
     }
 
     /** Spares calls on services and caches the walk. */
@@ -241,7 +284,7 @@ final class Touches {
     /** A scope has ended. */
     void closed() {
         if (skippedIn != 0) {
-            Arrays.fill(skipped, null);
+            clearSkipped();
             skippedIn = 0;
         }
         if (log.depth() == 0 && (call != null || !owners.isEmpty())) {

@@ -3,8 +3,10 @@ package dev.reknit.scenarios.durable;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Ephemeral;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
+import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
 import java.util.ArrayList;
@@ -16,21 +18,32 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A state that is too large to be compared by each call, and is changed in ways that no write barrier sees. */
-@Checkpointed(onDivergence = OnDivergence.REFUSE)
+@Checkpointed(journal = JournalMode.EFFECTS)
 @SuppressWarnings({"JavaUtilDate", "UnnecessaryMethodReference"})
-final class Club {
+class Club {
     private final List<Member> members = new ArrayList<>();
     private final byte[] bytes = new byte[100_000];
     private final String[] seats = {"free", "free"};
     private String remembered = "";
+    private final Map<String, Integer> fees = Binder.untrackedMap();
+    private final Map<String, Integer> rates = new HashMap<>(fees);
+    private final List<String> rules = Arrays.asList("a", "b");
 
+    private final transient Set<String> feeNames = fees.keySet();
+    private final transient Set<Map.Entry<String, Integer>> feeEntries = fees.entrySet();
+    private final transient Set<String> rateNames = rates.keySet();
+    private final transient List<String> firstRule = rules.subList(0, 1);
+    private final transient Runnable ofBytes = new Binder(bytes);
+    private final transient Consumer<Object> listener = Binder.listener(bytes);
     private final transient ByteBuffer view = ByteBuffer.wrap(bytes);
     private final transient IntBuffer numbers = view.asIntBuffer();
     private final transient List<String> seatList = Arrays.asList(seats);
@@ -76,8 +89,36 @@ final class Club {
         BUFFER_SLICE,
         TYPED_BUFFER,
         STORED_TYPED_BUFFER,
-        ARRAY_AS_LIST
+        ARRAY_AS_LIST,
+        KEPT_BEAN,
+        KEPT_ARRAY,
+        KEPT_BY_CLASS,
+        KEPT_BY_CALLBACK,
+        KEY_SET,
+        KEY_SET_OF_TRACKED,
+        ENTRY_SET,
+        SUB_LIST,
+        SERIALIZABLE_LAMBDA,
+        SERIALIZABLE_REFERENCE,
+        SERIALIZABLE_BOUND_REFERENCE,
+        CONSTRUCTOR_REFERENCE
     }
+
+    /** Changes that other threads make while the call waits. */
+    enum Parallel {
+        FIELDS,
+        ARRAY,
+        CAPTURED_ARRAY,
+        ATOMIC,
+        MAPPER,
+        BUFFER,
+        HELPER,
+        HELPER_WITH_CAPTURED_ARRAY
+    }
+
+    /** The same with command logging. */
+    @Checkpointed(onDivergence = OnDivergence.REFUSE)
+    static final class Replayed extends Club {}
 
     record Request(Member member) {}
 
@@ -92,7 +133,7 @@ final class Club {
         private final AtomicLong visits = new AtomicLong();
         private final Date seen = new Date(0);
         private final StringBuilder notes = new StringBuilder();
-        private final List<String> tags = Stream.of("a", "b").collect(Collectors.toList());
+        private final List<String> tags = Binder.untrackedList();
         private final int[] scores = {2, 1};
 
         Member(int number) {
@@ -121,6 +162,38 @@ final class Club {
         index.put(List.class, member.tags);
         index.put(int[].class, member.scores);
         index.put(Runnable.class, (Runnable) member.visits::incrementAndGet);
+        index.put(Binder.class, new Binder(member));
+        Binder.register(member.visits);
+    }
+
+    @Atomic
+    void atomicInParallel(Parallel change) {
+        makeInParallel(change);
+    }
+
+    @Journaled
+    void journaledInParallel(Parallel change) {
+        makeInParallel(change);
+    }
+
+    private void makeInParallel(Parallel change) {
+        byte[] captured = bytes;
+        switch (change) {
+            case FIELDS -> members.parallelStream().forEach(each -> each.name += "!");
+            case ARRAY -> CompletableFuture.runAsync(() -> bytes[1]++).join();
+            case CAPTURED_ARRAY ->
+                IntStream.range(0, captured.length).parallel().forEach(i -> captured[i]++);
+            case ATOMIC ->
+                CompletableFuture.runAsync(() -> find(AtomicLong.class).incrementAndGet())
+                        .join();
+            case MAPPER ->
+                Stream.of(CompletableFuture.runAsync(() -> members.forEach(rename)))
+                        .forEach(CompletableFuture::join);
+            case BUFFER ->
+                CompletableFuture.runAsync(() -> view.put(0, (byte) 1)).join();
+            case HELPER -> Binder.inBackground(() -> bytes[1]++);
+            case HELPER_WITH_CAPTURED_ARRAY -> Binder.inBackground(() -> captured[1]++);
+        }
     }
 
     @Atomic
@@ -222,6 +295,19 @@ final class Club {
             case TYPED_BUFFER -> view.asLongBuffer().put(3, 4);
             case STORED_TYPED_BUFFER -> numbers.put(2, 3);
             case ARRAY_AS_LIST -> seatList.set(1, "taken");
+            case KEPT_BEAN -> find(Binder.class).run();
+            case KEPT_ARRAY -> ofBytes.run();
+            case KEPT_BY_CLASS -> Binder.changeRegistered();
+            case KEPT_BY_CALLBACK -> List.of(1).forEach(listener);
+            case KEY_SET -> feeNames.remove("a");
+            case KEY_SET_OF_TRACKED -> rateNames.remove("a");
+            case ENTRY_SET -> feeEntries.forEach(each -> each.setValue(9));
+            case SUB_LIST -> firstRule.set(0, "z");
+            case SERIALIZABLE_LAMBDA -> members.forEach((Consumer<Member> & Serializable) each -> rename.accept(each));
+            case SERIALIZABLE_REFERENCE -> members.forEach((Consumer<Object> & Serializable) Binder::change);
+            case SERIALIZABLE_BOUND_REFERENCE ->
+                ((Runnable & Serializable) find(AtomicLong.class)::incrementAndGet).run();
+            case CONSTRUCTOR_REFERENCE -> members.forEach(Binder.Eager::new);
         }
         failIf(fails);
     }
@@ -239,6 +325,12 @@ final class Club {
     /** Checkpointed, so that it hands out no part: the next call would compare that in any case. */
     @Checkpointed
     String describe() {
-        return members.subList(6, 9) + remembered + Arrays.hashCode(bytes) + Arrays.toString(seats);
+        return members.subList(6, 9)
+                + remembered
+                + Arrays.hashCode(bytes)
+                + Arrays.toString(seats)
+                + fees
+                + rates
+                + rules;
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.scenarios.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.StoreEvent;
@@ -29,14 +30,37 @@ class UnloggedChangesTest {
     UnloggedChangesTest(@TempDir Path folder) {
         this.folder = folder;
         run = Run.in(folder);
-        club = new Club();
+        club = newClub();
         club.admit(100);
         initial = club.describe();
+    }
+
+    Club newClub() {
+        return new Club();
     }
 
     @AfterEach
     void end() {
         run.end(End.KILLED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void workOfOtherThreads_isSavedByAnAtomicCall(Club.Parallel change) {
+        checkpoint();
+        club.atomicInParallel(change);
+
+        assertChangeSurvives();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void workOfOtherThreads_isSavedByAJournaledCall(Club.Parallel change) {
+        assumeFalse(club instanceof Club.Replayed, "replay divides the work differently");
+        checkpoint();
+        club.journaledInParallel(change);
+
+        assertChangeSurvives();
     }
 
     @ParameterizedTest
@@ -171,7 +195,7 @@ class UnloggedChangesTest {
         String acknowledged = club.describe();
         run.end(End.KILLED);
         run = Run.in(folder);
-        club = new Club();
+        club = newClub();
         assertThat(club.describe()).isEqualTo(acknowledged).isNotEqualTo(initial);
     }
 }

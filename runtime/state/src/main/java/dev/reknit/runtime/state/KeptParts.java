@@ -1,0 +1,177 @@
+package dev.reknit.runtime.state;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the parts that unwoven code has kept from earlier, such as the array of a histogram or the bean of a binder.
+ * A service may lead to the whole program, so the search is breadth-first and bounded. It reads fields and plain
+ * collections only, and so runs no application code and takes no lock.
+ */
+final class KeptParts {
+    private static final int MAX_REFERENCES = 128;
+
+    private static final Set<Class<?>> PLAIN = Set.of(
+            ArrayList.class,
+            LinkedList.class,
+            ArrayDeque.class,
+            CopyOnWriteArrayList.class,
+            HashSet.class,
+            LinkedHashSet.class,
+            HashMap.class,
+            LinkedHashMap.class,
+            TreeMap.class,
+            EnumMap.class,
+            ConcurrentHashMap.class);
+
+    private static final ClassValue<References> REFERENCES = new ClassValue<>() {
+        @Override
+        protected References computeValue(Class<?> type) {
+            return References.of(type);
+        }
+    };
+
+    private final List<Object> reached = new ArrayList<>();
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(8));
+    private int budget = MAX_REFERENCES;
+
+    private KeptParts() {}
+
+    /** The fields of a class that may lead to a part. */
+    private record References(List<Field> ofInstances, List<Field> ofClass) {
+        static References of(Class<?> type) {
+            References found = new References(new ArrayList<>(), new ArrayList<>());
+            try {
+                for (Class<?> each = type; each != null && isSearched(each); each = each.getSuperclass()) {
+                    for (Field field : each.getDeclaredFields()) {
+                        if (mayLeadToPart(field) && field.trySetAccessible()) {
+                            (Modifier.isStatic(field.getModifiers()) ? found.ofClass : found.ofInstances).add(field);
+                        }
+                    }
+                }
+            } catch (LinkageError missing) {
+                // A field has the type of an optional dependency.
+            }
+            return found;
+        }
+
+        private static boolean isSearched(Class<?> type) {
+            return !TypeRules.isJdk(type)
+                    && !TrackedCollection.class.isAssignableFrom(type)
+                    && !ClassLoader.class.isAssignableFrom(type)
+                    && !type.getName().endsWith("Logger");
+        }
+
+        private static boolean mayLeadToPart(Field field) {
+            return !field.getType().isPrimitive()
+                    && !PartLayout.isValue(field.getType())
+                    && !field.getName().startsWith("reknit$");
+        }
+    }
+
+    /** Whether a search can find anything. The holder is an object, or a class for its static fields. */
+    static boolean mayBeIn(Object holder) {
+        return holder instanceof Class
+                || holder instanceof Proxy
+                || !REFERENCES.get(holder.getClass()).ofInstances().isEmpty();
+    }
+
+    /** Returns the parts near a holder. It does not look into a durable object, whose methods have barriers. */
+    static List<Object> in(Object holder, List<StateParts> owners) {
+        KeptParts search = new KeptParts();
+        if (holder instanceof Class<?> type) {
+            search.read(REFERENCES.get(type).ofClass(), null);
+        } else {
+            search.follow(holder);
+        }
+        List<Object> parts = new ArrayList<>();
+        for (int i = 0; i < search.reached.size(); i++) {
+            Object next = search.reached.get(i);
+            if (StateParts.isKnown(owners, next)) {
+                parts.add(next);
+            } else if (Keeper.of(next) != null) {
+                continue;
+            }
+            InstanceLock lock = next instanceof Tracked tracked ? tracked.reknit$lock() : null;
+            if (lock == null || lock.listener() == null) {
+                search.follow(next);
+            }
+        }
+        return parts;
+    }
+
+    private void follow(Object object) {
+        if (object instanceof Object[] array) {
+            addAll(Arrays.asList(array));
+        } else if (object instanceof Collection<?> all && isPlain(all)) {
+            addAll(all);
+        } else if (object instanceof Map<?, ?> map && isPlain(map)) {
+            addAll(map.values());
+        } else if (object instanceof AtomicReference<?> reference) {
+            add(reference.get());
+        } else if (object instanceof Optional<?> optional) {
+            add(optional.orElse(null));
+        } else if (Proxy.isProxyClass(object.getClass())) {
+            add(Proxy.getInvocationHandler(object));
+        } else {
+            read(REFERENCES.get(object.getClass()).ofInstances(), object);
+        }
+    }
+
+    private static boolean isPlain(Object collection) {
+        return collection instanceof TrackedCollection
+                || PLAIN.contains(collection.getClass())
+                || collection.getClass().getName().startsWith("java.util.ImmutableCollections");
+    }
+
+    private void addAll(Collection<?> elements) {
+        try {
+            if (elements.size() <= budget) {
+                for (Iterator<?> each = elements.iterator(); budget > 0 && each.hasNext(); ) {
+                    add(each.next());
+                }
+            }
+        } catch (RuntimeException changing) {
+            // Another thread uses the service.
+        }
+    }
+
+    private void read(List<Field> fields, @Nullable Object object) {
+        try {
+            for (int i = 0; i < fields.size() && budget > 0; i++) {
+                add(fields.get(i).get(object));
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    private void add(@Nullable Object reference) {
+        if (reference != null && budget-- > 0 && seen.add(reference)) {
+            reached.add(Touches.storage(reference));
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.reknit.runtime.state;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.Objects;
+
+/** The untracked collections behind the views that woven code keeps, which the JDK does not reveal. Thread-safe. */
+final class StoredViews {
+    /** The values are weak, because a map refers to its key set. */
+    private static final Cache<Object, Object> SOURCES = Caffeine.newBuilder()
+            .weakKeys()
+            .weakValues()
+            .executor(Runnable::run)
+            .build();
+
+    private StoredViews() {}
+
+    static void add(Object view, Object source) {
+        SOURCES.put(view, sourceOf(source));
+    }
+
+    /** Returns the collection that a view writes to, or the argument if it is no known view. */
+    static Object sourceOf(Object view) {
+        return Objects.requireNonNullElse(SOURCES.getIfPresent(view), view);
+    }
+}

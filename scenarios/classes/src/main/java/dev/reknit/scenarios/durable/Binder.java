@@ -1,0 +1,66 @@
+package dev.reknit.scenarios.durable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** An application's helper that is not woven, and changes what it was given earlier. */
+final class Binder implements Runnable {
+    private static List<Object> registered = List.of();
+
+    private final Map<String, Object> targets = new HashMap<>();
+
+    /** Changes its argument while it is constructed. */
+    static final class Eager {
+        Eager(Object target) {
+            change(target);
+        }
+    }
+
+    Binder(Object target) {
+        targets.put("only", target);
+    }
+
+    @Override
+    public void run() {
+        targets.values().forEach(Binder::change);
+    }
+
+    static Consumer<Object> listener(Object target) {
+        return event -> change(target);
+    }
+
+    static void register(Object target) {
+        registered = List.of(target);
+    }
+
+    static void changeRegistered() {
+        registered.forEach(Binder::change);
+    }
+
+    static void change(Object target) {
+        if (target instanceof byte[] bytes) {
+            bytes[5]++;
+        } else if (target instanceof AtomicLong counter) {
+            counter.incrementAndGet();
+        } else {
+            Mapper.RENAME.accept(target);
+        }
+    }
+
+    static void inBackground(Runnable task) {
+        CompletableFuture.runAsync(task).join();
+    }
+
+    static List<String> untrackedList() {
+        return new ArrayList<>(List.of("a", "b"));
+    }
+
+    static Map<String, Integer> untrackedMap() {
+        return new HashMap<>(Map.of("a", 1, "b", 2));
+    }
+}
