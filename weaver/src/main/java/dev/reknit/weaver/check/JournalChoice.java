@@ -2,6 +2,7 @@ package dev.reknit.weaver.check;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
+import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
@@ -83,18 +84,17 @@ public record JournalChoice(@Nullable String reason, boolean inferred, List<Prob
         if (!inherited.logsEffects()) {
             return inherited;
         }
-        String old = withoutBarriers(durable);
-        if (old != null) {
-            return new JournalChoice(
-                    Display.dotted(old) + " was woven by an earlier version; compile and weave it again",
-                    !type.isWoven());
+        List<ClassModel> state = stateClasses(durable);
+        for (ClassModel each : state) {
+            if (lacksBarriers(each)) {
+                return new JournalChoice(
+                        each.binaryName() + " was woven by an earlier version; compile and weave it again",
+                        !type.isWoven());
+            }
         }
-        Set<String> filled = declared(durable) == JournalMode.AUTO ? TransientFills.of(durable, journaled) : Set.of();
-        if (!filled.isEmpty()) {
-            return new JournalChoice(
-                    "journaled methods fill transient fields (" + String.join(", ", filled)
-                            + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost",
-                    true);
+        String dependence = declared(durable) == JournalMode.AUTO ? dependence(durable, journaled, state) : null;
+        if (dependence != null) {
+            return new JournalChoice(dependence, true);
         }
         return type.isWoven() ? new JournalChoice("it was woven to log calls", false) : EFFECTS;
     }
@@ -138,19 +138,44 @@ public record JournalChoice(@Nullable String reason, boolean inferred, List<Prob
                         choice.inferred() || lacksBarriers(parent));
     }
 
-    /** A class of the state whose code can write where no redo record would notice. */
-    private static @Nullable String withoutBarriers(Subject durable) {
-        StateTypes state = StateTypes.of(durable.type(), durable.index());
-        Set<String> names = new TreeSet<>(state.declared());
-        names.addAll(state.inherited());
-        for (String each : names) {
-            if (durable.index().find(each).filter(JournalChoice::lacksBarriers).isPresent()) {
-                return each;
+    /** Describes what only replay would restore; null if there is nothing. */
+    private static @Nullable String dependence(Subject durable, List<MethodModel> journaled, List<ClassModel> state) {
+        Set<String> filled = TransientFills.of(durable, journaled);
+        if (!filled.isEmpty()) {
+            return "journaled methods fill transient fields (" + String.join(", ", filled)
+                    + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost";
+        }
+        for (ClassModel each : state) {
+            Set<String> fields = UnsaveableState.fieldsOf(each, durable.index());
+            // A codec may save the field, or the class around it.
+            if (!fields.isEmpty()
+                    && durable.index().services(StateCodec.class.getName()).isEmpty()) {
+                return "fields of " + each.binaryName() + " cannot be saved (" + String.join(", ", fields)
+                        + "); make them transient or @Ephemeral, or give them values that can be saved";
             }
         }
         return null;
     }
 
+    private static List<ClassModel> stateClasses(Subject durable) {
+        StateTypes state = StateTypes.of(durable.type(), durable.index());
+        Set<String> names = new TreeSet<>(state.declared());
+        names.addAll(state.inherited());
+        List<ClassModel> classes = new ArrayList<>();
+        for (String each : names) {
+            ClassModel type =
+                    Marks.isOurs(each) ? null : durable.index().find(each).orElse(null);
+            // Other durable objects are saved by reference.
+            if (type != null
+                    && (durable.index().annotation(type, CHECKPOINTED).isEmpty()
+                            || durable.types().is(durable.type().name(), each))) {
+                classes.add(type);
+            }
+        }
+        return classes;
+    }
+
+    /** Whether the code of a class can write where no redo record would notice. */
     private static boolean lacksBarriers(ClassModel type) {
         return type.field(Marks.STATE).isPresent() && type.field(Marks.TOUCHES).isEmpty();
     }

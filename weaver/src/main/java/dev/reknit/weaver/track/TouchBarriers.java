@@ -73,6 +73,12 @@ record TouchBarriers(MethodVisitor code, int log) {
             code.visitInsn(Opcodes.DUP);
             call(barrier == Barrier.WRITING ? "writing" : "calling", OBJECT, "V");
         }
+        if (barrier == Barrier.FORKING || barrier == Barrier.PARALLEL) {
+            call("forking", "", "V");
+        }
+        if (barrier == Barrier.JOINING || barrier == Barrier.PARALLEL) {
+            call("joining", "", "V");
+        }
     }
 
     private void call(String name, String parameters, String result) {

@@ -81,6 +81,12 @@ final class TouchRules {
             sort parallelSort shuffle reverse swap rotate fill copy addAll replaceAll setAll drainTo
             """);
 
+    /** Prefixes of the types, besides futures and executors, by which code runs or awaits tasks. */
+    private static final List<String> TASKS = words("""
+            java/lang/Thread$Builder java/util/concurrent/Completion java/util/concurrent/ForkJoin
+            java/util/concurrent/FutureTask java/util/concurrent/CountDownLatch java/util/concurrent/StructuredTaskScope
+            """);
+
     private final ClassModel type;
     private final TrackedNest nest;
     private final ClassIndex index;
@@ -96,7 +102,11 @@ final class TouchRules {
         PASSING,
         /** To code that has none. */
         ESCAPING,
-        CALLBACK
+        CALLBACK,
+        /** In place of the receiver's: the call hands work to another thread, waits for such work, or does both. */
+        FORKING,
+        JOINING,
+        PARALLEL
     }
 
     TouchRules(ClassModel type, TrackedNest nest, ClassIndex index, Escapes escapes) {
@@ -157,6 +167,10 @@ final class TouchRules {
                 || (opcode == Opcodes.INVOKESTATIC && !(barriers[0] == Barrier.CALLING && hasStaticState(owner)))) {
             barriers[0] = Barrier.NONE;
         }
+        Barrier ofThreads = ofThreads(owner, name);
+        if (ofThreads != Barrier.NONE) {
+            barriers[0] = ofThreads;
+        }
         boolean any = barriers[0] != Barrier.NONE;
         for (int i = 0; i < arguments.length; i++) {
             if (arguments[i].getSort() < Type.ARRAY || Escapes.isValue(arguments[i])) {
@@ -165,6 +179,19 @@ final class TouchRules {
             any |= barriers[i + 1] != Barrier.NONE;
         }
         return any ? barriers : null;
+    }
+
+    private static Barrier ofThreads(String owner, String name) {
+        boolean isTask = owner.equals("java/lang/Thread") || owner.endsWith("Future") || startsWithAny(owner, TASKS);
+        if (!isTask && !owner.endsWith("Executor") && !owner.endsWith("ExecutorService")) {
+            return owner.startsWith("java/util/") && name.startsWith("parallel") ? Barrier.PARALLEL : Barrier.NONE;
+        }
+        return switch (name) {
+            case "execute", "submit", "start", "startVirtualThread", "fork" -> Barrier.FORKING;
+            case "get", "join", "await", "awaitTermination", "close" -> Barrier.JOINING;
+            case "invoke", "invokeAll", "invokeAny" -> Barrier.PARALLEL;
+            default -> name.endsWith("Async") ? Barrier.FORKING : Barrier.NONE;
+        };
     }
 
     private boolean hasStaticState(String owner) {

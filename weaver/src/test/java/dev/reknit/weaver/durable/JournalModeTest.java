@@ -41,6 +41,7 @@ class JournalModeTest {
         "BelowCalls, Modes$Calls",
         "Strict, onDivergence",
         "Clustered, Replicated",
+        "Unsaveable, '(files, lock, sorted)'",
         "Indexed, '(index, last)'"
     })
     void classThatNeedsReplay_logsCalls_withTheReason(String name, String reason) throws Exception {

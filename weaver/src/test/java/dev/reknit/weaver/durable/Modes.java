@@ -7,14 +7,19 @@ import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.Replicated;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Durable classes for each reason to choose a journal mode. */
 final class Modes {
@@ -85,6 +90,14 @@ final class Modes {
             names.forEach(each -> index.put(saved.get(each), each));
             last = names.get(0);
         }
+    }
+
+    @Checkpointed
+    static class Unsaveable {
+        private final Object lock = new Object();
+        private final Set<String> sorted = new TreeSet<>(Comparator.comparing(String::length));
+        private final List<Path> files = new ArrayList<>();
+        private final List<Integer> saved = Stream.of("").map(String::length).toList();
     }
 
     @Checkpointed

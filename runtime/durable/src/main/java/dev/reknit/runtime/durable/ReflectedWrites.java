@@ -82,6 +82,11 @@ final class ReflectedWrites {
                 });
     }
 
+    /** Audits the whole state, at any cost. */
+    void auditNow(Consumer<Object> found) {
+        auditNowOrLater(ALL, found);
+    }
+
     /** Whether each checkpoint has an audit. */
     boolean isSuspect() {
         return state.durable().type().reflects() || foundIn() != null;

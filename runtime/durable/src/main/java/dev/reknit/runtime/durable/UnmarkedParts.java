@@ -31,6 +31,9 @@ final class UnmarkedParts {
     /** Those without numbers that calls were given or have copied: one that is given again may have come into the state meanwhile. By identity. */
     private @Nullable Cache<Object, Boolean> met;
 
+    /** Whether another thread has taken one out during a call, for which it may be working. */
+    private volatile boolean takenDuringCall;
+
     private int searches;
     private boolean readByStore;
 
@@ -45,6 +48,9 @@ final class UnmarkedParts {
         if (!UndoLog.isPaused() && !(hasLock && readByStore)) {
             handedOut.add(part);
             if (!hasLock) {
+                if (!takenDuringCall && state.durable().lock().isLocked()) {
+                    takenDuringCall = true;
+                }
                 inHandsOfCaller(part);
             }
         }
@@ -132,12 +138,16 @@ final class UnmarkedParts {
      * @return whether there is one that no checkpoint knows, so that nobody can tell whether it was changed
      */
     boolean compareHandedOut(boolean byCall, Consumer<Object> changed, Consumer<Object> same) {
+        boolean withLarge = byCall && takenDuringCall;
+        if (withLarge) {
+            takenDuringCall = false;
+        }
         List<Object> parts = byCall ? handedOut.take() : handedOut.all();
         boolean[] anyNew = {false};
         HandedOutParts.forEach(parts, table, each -> {
             if (!table.isKnown(each)) {
                 anyNew[0] |= table.changesUnnoticed(each);
-            } else if (HandedOutParts.isLarge(each)) {
+            } else if (!withLarge && HandedOutParts.isLarge(each)) {
                 handedOut.tellOfLarge(each, state.durable());
             } else {
                 (table.isChanged(each, false) ? changed : same).accept(each);
@@ -152,7 +162,10 @@ final class UnmarkedParts {
      * @return whether there may be one in the state that no checkpoint has, so that nobody can tell
      */
     boolean compareBehindUnit(Consumer<Object> changed) {
-        if (table.compares() && table.comparesLittle()) {
+        if (state.durable().parts().takeJoined()) {
+            table.compare(state::isKnownToBeChanged, changed);
+            state.reflected().auditNow(changed);
+        } else if (table.compares() && table.comparesLittle()) {
             table.compareBeforeCall(changed);
         }
         compareGiven(true, changed);

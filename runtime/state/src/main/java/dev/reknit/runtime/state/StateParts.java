@@ -26,6 +26,7 @@ public abstract class StateParts {
 
     private long searchCost;
     private boolean assumedOutside;
+    private boolean joined;
 
     /** Whether an object belongs to a state; in the order of certainty that it does. */
     enum Membership {
@@ -83,6 +84,20 @@ public abstract class StateParts {
     public final boolean takeAssumedOutside() {
         boolean any = assumedOutside;
         assumedOutside = false;
+        return any;
+    }
+
+    /** Notes that a call has waited for work of other threads; returns false if that was known. */
+    final boolean markJoined() {
+        boolean first = !joined;
+        joined = true;
+        return first;
+    }
+
+    /** Whether a call has done so since this was last asked. Only a comparison of the whole state finds all their writes. */
+    public final boolean takeJoined() {
+        boolean any = joined;
+        joined = false;
         return any;
     }
 

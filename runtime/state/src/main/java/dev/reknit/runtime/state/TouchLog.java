@@ -64,6 +64,20 @@ public final class TouchLog {
         }
     }
 
+    /** Work is about to be handed to another thread, where barriers have no log. */
+    public static void forking(@Nullable UndoLog log) {
+        if (log != null) {
+            log.touches().forking();
+        }
+    }
+
+    /** The thread is about to wait for another one. If it has forked work, the writes of that belong to the call. */
+    public static void joining(@Nullable UndoLog log) {
+        if (log != null) {
+            log.touches().joining();
+        }
+    }
+
     /** Code has obtained a view of a collection, and may keep it. Called outside of scopes, too. */
     public static void viewed(@Nullable Object view, Object source) {
         if (view != null && TypeRules.isJdk(view.getClass())) {

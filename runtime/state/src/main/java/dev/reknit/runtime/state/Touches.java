@@ -54,6 +54,9 @@ final class Touches {
     /** Identifies the outermost call; null until it has touched something. */
     private @Nullable Object call;
 
+    /** Whether the outermost call has handed work to another thread. */
+    private boolean forked;
+
     /** How much the current touch has copied. */
     private long copied;
 
@@ -144,6 +147,20 @@ final class Touches {
             searched = Collections.newSetFromMap(new IdentityHashMap<>(2));
         }
         return searched.add(holder);
+    }
+
+    void forking() {
+        forked = true;
+    }
+
+    void joining() {
+        if (forked && findOwners()) {
+            for (StateParts each : owners) {
+                if (each.markJoined() && each.size() >= EXPENSIVE) {
+                    each.reportExpensive(place(), each.size());
+                }
+            }
+        }
     }
 
     /** Spares calls on services and caches the walk. */
@@ -283,6 +300,7 @@ final class Touches {
 
     /** A scope has ended. */
     void closed() {
+        forked &= log.depth() > 0;
         if (skippedIn != 0) {
             clearSkipped();
             skippedIn = 0;

@@ -1,6 +1,7 @@
 package dev.reknit.scenarios.durable;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Time and chance in the bodies of journaled calls. */
-@Checkpointed
+@Checkpointed(journal = JournalMode.CALLS)
 public final class Chances {
     private final List<String> found = new ArrayList<>();
 

@@ -34,7 +34,7 @@ final class Mapper {
             return;
         }
         try {
-            Field field = target.getClass().getDeclaredField(steps[0]);
+            Field field = (target instanceof Club ? Club.class : target.getClass()).getDeclaredField(steps[0]);
             field.setAccessible(true);
             if (steps.length == 1) {
                 field.set(target, value);

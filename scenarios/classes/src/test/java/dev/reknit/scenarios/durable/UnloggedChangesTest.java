@@ -147,13 +147,17 @@ class UnloggedChangesTest {
         }
     }
 
-    /** Entries of earlier releases were acknowledged with that change. */
+    /** Logged calls of earlier releases were acknowledged with that change. */
     @Test
-    void failedCallWithinAJournaledOne_leavesItsChangeToThat() {
+    void failedCallWithinAJournaledOne_isRolledBack_unlessThatIsReplayed() {
         checkpoint();
         club.journaledAround(Change.FIELD, true, false);
 
-        assertChangeSurvives();
+        if (club instanceof Club.Replayed) {
+            assertChangeSurvives();
+        } else {
+            assertThat(club.describe()).isEqualTo(initial);
+        }
     }
 
     @Test

@@ -1,0 +1,84 @@
+package dev.reknit.weaver.check;
+
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.FieldModel;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.utility.OpenedClassReader;
+
+/**
+ * Finds state that calls can roll back, but that no record can hold. An object with such state gets no checkpoint, and
+ * is recovered only by replaying all its calls.
+ */
+final class UnsaveableState extends MethodVisitor {
+    private static final Pattern TYPES = Pattern.compile(
+            "Ljava/(net/(URL|Inet\\w*Address)|nio/(file/Path|charset/Charset|\\w+Buffer)|lang/Class|sql/\\w+|time/Clock"
+                    + "|security/SecureRandom|util/(\\w*Calendar|TimeZone|Properties|WeakHashMap"
+                    + "|concurrent/(\\w*Blocking\\w+|atomic/(Atomic\\w+Array|Atomic\\w+Reference|DoubleAdder))))[;<]");
+
+    /** {@code Object} itself, and the collections that keep their comparator. */
+    private static final Pattern KEEPING =
+            Pattern.compile("java/lang/Object|java/util/(Tree...|PriorityQueue|concurrent/ConcurrentSkipList...)");
+
+    private final ClassModel type;
+    private final Set<String> found;
+
+    /** Whether the expression so far yields a lambda or a plain {@code Object}, or something that holds one. */
+    private boolean unsaveable;
+
+    private UnsaveableState(ClassModel type, Set<String> found) {
+        super(OpenedClassReader.ASM_API);
+        this.type = type;
+        this.found = found;
+    }
+
+    /** Returns the fields of a class that have such a type, or get such a value from a constructor. */
+    static Set<String> fieldsOf(ClassModel type, ClassIndex index) {
+        Set<String> found = new TreeSet<>();
+        for (FieldModel each : type.fields()) {
+            if (State.has(each)
+                    && TYPES.matcher(each.descriptor() + each.signature()).find()) {
+                found.add(each.name());
+            }
+        }
+        CodeUses.read(index, type.name(), each -> each.startsWith("<init>") ? new UnsaveableState(type, found) : null);
+        return found;
+    }
+
+    @Override
+    public void visitTypeInsn(int opcode, String name) {
+        if (opcode == Opcodes.NEW) {
+            unsaveable = name.equals("java/lang/Object");
+        }
+    }
+
+    @Override
+    public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+        unsaveable = bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory");
+    }
+
+    @Override
+    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+        unsaveable &= name.equals("<init>") ? KEEPING.matcher(owner).matches() : owner.equals("java/util/Comparator");
+    }
+
+    @Override
+    public void visitVarInsn(int opcode, int local) {
+        unsaveable = false;
+    }
+
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+        if (unsaveable
+                && opcode == Opcodes.PUTFIELD
+                && type.field(name).filter(State::has).isPresent()) {
+            found.add(name);
+        }
+    }
+}
