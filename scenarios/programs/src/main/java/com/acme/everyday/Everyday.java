@@ -32,7 +32,8 @@ public final class Everyday implements Program {
             new WarehouseUses(),
             new PlotUses(),
             new KitchenUses(),
-            new GarageUses());
+            new GarageUses(),
+            new OfficeUses(prices));
 
     /** For whoever loads it. */
     public Everyday() {

@@ -52,6 +52,12 @@ public interface Program {
      * @param isJournaled whether it is safe when it returns
      */
     record Use(String text, boolean isJournaled) {
+        /** Ends the text of a use that only effect logging can recover. */
+        public static final String UNREPLAYABLE = " // cannot be replayed";
+
+        /** Ends the text of a use that a crash can leave half done. */
+        public static final String SEVERAL_COMMITS = " // commits several times";
+
         /** Whether it changes one thing after the other, outside of any call: a checkpoint may be taken between them. */
         public boolean isInParts() {
             return text.startsWith("for (");

@@ -1,21 +1,49 @@
 package dev.reknit.programs;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /** The ordinary classes, loaded apart from a folder or jar of their own: as the compiler wrote them, or woven. */
 final class Classes extends URLClassLoader {
-    private Classes(URL place) {
+    private final UnaryOperator<String> constants;
+
+    private Classes(URL place, UnaryOperator<String> constants) {
         super(new URL[] {place}, Classes.class.getClassLoader());
+        this.constants = constants;
     }
 
     static Classes in(Path place) {
         try {
-            return new Classes(place.toUri().toURL());
+            return new Classes(place.toUri().toURL(), UnaryOperator.identity());
         } catch (MalformedURLException impossible) {
             throw new AssertionError(impossible);
+        }
+    }
+
+    /** The same classes, with an entry of their constant pools replaced by one of equal length. */
+    Classes replacing(String constant, String replacement) {
+        return new Classes(getURLs()[0], bytes -> constants.apply(bytes).replace(constant, replacement));
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        URL file = findResource(name.replace('.', '/') + ".class");
+        if (file == null) {
+            throw new ClassNotFoundException(name);
+        }
+        try (InputStream in = file.openStream()) {
+            byte[] bytes =
+                    constants.apply(new String(in.readAllBytes(), ISO_8859_1)).getBytes(ISO_8859_1);
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException unreadable) {
+            throw new ClassNotFoundException(name, unreadable);
         }
     }
 

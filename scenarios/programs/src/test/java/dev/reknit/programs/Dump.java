@@ -24,11 +24,13 @@ import java.util.SortedSet;
  */
 final class Dump {
     private final Map<Object, String> others;
+    private final boolean withUnpredictable;
     private final Map<Object, Integer> seen = new IdentityHashMap<>();
     private final StringBuilder text = new StringBuilder();
 
-    private Dump(Map<Object, String> others) {
+    private Dump(Map<Object, String> others, boolean withUnpredictable) {
         this.others = others;
+        this.withUnpredictable = withUnpredictable;
     }
 
     /**
@@ -36,8 +38,8 @@ final class Dump {
      *
      * @param others objects that are named and not looked into, by identity
      */
-    static String of(Object object, Map<Object, String> others) {
-        Dump dump = new Dump(others);
+    static String of(Object object, Map<Object, String> others, boolean withUnpredictable) {
+        Dump dump = new Dump(others, withUnpredictable);
         dump.fields(object);
         return dump.text.toString();
     }
@@ -121,7 +123,7 @@ final class Dump {
 
     /** A value, wherever it stands. */
     private String of(Object value) {
-        Dump dump = new Dump(others);
+        Dump dump = new Dump(others, withUnpredictable);
         dump.write(value);
         return dump.text.toString();
     }
@@ -136,7 +138,7 @@ final class Dump {
         if (type != Object.class) {
             fields(object, type.getSuperclass());
             for (Field each : type.getDeclaredFields()) {
-                if (isState(each)) {
+                if (isState(each) && (withUnpredictable || !each.isAnnotationPresent(Unpredictable.class))) {
                     text.append(each.getName()).append('=');
                     write(get(each, object));
                     text.append(' ');

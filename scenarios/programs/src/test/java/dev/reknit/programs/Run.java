@@ -28,6 +28,7 @@ final class Run implements AutoCloseable, Player.Listener {
     private final Environment.Binding binding;
     private final Program program;
     private final List<Throwable> broken = new CopyOnWriteArrayList<>();
+    private CommitCheck commits;
 
     Run(Program program, SimulatedDisk disk, FolderStoreSettings settings) {
         this.program = program;
@@ -54,6 +55,11 @@ final class Run implements AutoCloseable, Player.Listener {
         return states;
     }
 
+    /** From now on, has other classes read the store after each commit. */
+    void checkCommits(List<Integer> objects, Classes reader) {
+        commits = new CommitCheck(program, objects, disk, reader);
+    }
+
     /** Makes the steps, until the machine goes down. */
     List<Told> play(List<Step> steps) throws InterruptedException {
         List<Told> told = new Player(program, this).play(steps);
@@ -64,10 +70,18 @@ final class Run implements AutoCloseable, Player.Listener {
     }
 
     @Override
-    public void begun(Step step) {}
+    public void begun(Step step) {
+        if (commits != null) {
+            commits.begun(step);
+        }
+    }
 
     @Override
-    public void ended(Step step, Outcome outcome) {}
+    public void ended(Step step, Outcome outcome) {
+        if (commits != null) {
+            commits.ended(step);
+        }
+    }
 
     @Override
     public boolean isExpected(Throwable thrown) {

@@ -13,6 +13,7 @@ final class Trial {
     private final Plan plan;
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Twin twin;
+    private int runs;
 
     private Trial(Version version, Plan plan) {
         this.version = version;
@@ -51,12 +52,13 @@ final class Trial {
         }
         int loss = seed;
         boolean over = false;
-        Run run = new Run(version.woven().everyday(), disk, Run.SETTINGS);
+        Run run = new Run(version.ofRun(runs++).everyday(), disk, Run.SETTINGS);
         try (run) {
             disk.crashAt(crashAt);
             if (!start(run)) {
                 return false;
             }
+            run.checkCommits(plan.objects(), version.ofRun(runs));
             loss = leg.seed();
             disk.crashAt(leg.crashAt() == 0 ? 0 : disk.operations() + leg.crashAt());
             List<Told> told = run.play(leg.steps());
@@ -83,7 +85,10 @@ final class Trial {
             Map<Integer, String> unused = run.start(plan.objects());
             run.end();
         } catch (StateRecoveryException refused) {
-            run.crash(seed); // As it should be if one is needed.
+            run.crash(seed);
+            if (version == Version.OF_THIS_BUILD) {
+                throw new AssertionError("Recovery of effects has failed without services", refused);
+            }
         }
     }
 

@@ -10,7 +10,7 @@ final class Trials {
     static void run(Version version, int count, UnaryOperator<Plan> change) throws InterruptedException {
         Program program = version.plain().everyday();
         Seeds.forEach(count, seed -> {
-            Plan plan = change.apply(Plan.of(seed, program));
+            Plan plan = change.apply(version.supported(Plan.of(seed, program)));
             try {
                 Trial.run(version, plan);
             } catch (Throwable failure) {

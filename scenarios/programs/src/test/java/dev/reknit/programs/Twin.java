@@ -66,6 +66,10 @@ final class Twin {
             }
             return;
         }
+        if (outcome == Told.Outcome.UNKNOWN
+                && program.uses(step.object()).get(step.use()).text().endsWith(Program.Use.SEVERAL_COMMITS)) {
+            throw new HalfDone();
+        }
         String before = state(step.object());
         boolean returns = play(step);
         if (returns && outcome != Told.Outcome.REFUSED) {
@@ -121,11 +125,15 @@ final class Twin {
     }
 
     static String state(Program program, List<Integer> objects, int object) {
+        return state(program, objects, object, false);
+    }
+
+    static String state(Program program, List<Integer> objects, int object, boolean withUnpredictable) {
         Map<Object, String> others = new IdentityHashMap<>();
         for (int each : objects) {
             others.put(program.object(each), program.made(each));
         }
-        return Dump.of(program.object(object), others);
+        return Dump.of(program.object(object), others, withUnpredictable);
     }
 
     /** Another run begins, which found these states. Throws {@link AssertionError} if one of them cannot be. */

@@ -5,6 +5,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Durability;
 import dev.reknit.Ephemeral;
 import dev.reknit.FormerNames;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.runtime.durable.Outbox;
@@ -24,7 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** A durable object with the common kinds of state, large enough to get incremental checkpoints. */
-@Checkpointed(onDivergence = OnDivergence.REFUSE)
+@Checkpointed(journal = JournalMode.EFFECTS, onDivergence = OnDivergence.REFUSE)
 final class Shop {
     enum Status {
         OPEN,

@@ -1,0 +1,11 @@
+package dev.reknit.programs;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Marks state that the twin cannot reproduce. It is compared only between the live object and its store. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.FIELD)
+public @interface Unpredictable {}
