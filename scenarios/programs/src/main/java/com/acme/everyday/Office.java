@@ -5,6 +5,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.programs.Unpredictable;
+import dev.reknit.runtime.state.Tracked;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -122,10 +123,13 @@ public class Office {
     @Checkpointed
     void reorganizeOrHire(int clerk, String name) {
         try {
-            reorganize(clerk, name, true);
+            if (this instanceof Tracked) { // The plain twin cannot roll back.
+                reorganize(clerk, name, true);
+            }
         } catch (Refused expected) {
-            hire(name);
+            // Its changes are rolled back.
         }
+        hire(name);
     }
 
     @Atomic

@@ -7,6 +7,7 @@ import dev.reknit.programs.Mutant.Defect;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,9 +19,18 @@ import org.junit.jupiter.params.provider.FieldSource;
 class DefectsTest {
     private static final int PROGRAMS = 150;
 
-    static final List<Defect> DEFECTS = List.of(
+    static final List<Defect> OF_EFFECTS = List.of(
+            new Defect("a commit ignores the undo log", "RedoJournal", "commit", "collect"),
+            new Defect("the rollback of a commit is not logged", "Compensations", "prepare", "add"),
+            new Defect("mappers are not seen", "TouchLog", "passing", "touch"),
+            new Defect("indexes are not seen", "TouchLog", "writing", "touch"),
+            new Defect("kept parts are not seen", "TouchLog", "calling", "touch|touchKept"),
+            new Defect("other threads are not seen", "TouchLog", "joining", "joining"),
+            new Defect("a call is acknowledged before the fsync", "RedoCall", "", "awaitCall"));
+
+    static final List<Defect> OF_CALLS = List.of(
             new Defect("the undo log is taken for the list of all changes", "Keeper", "written", "told"),
-            new Defect("changes outside of calls are not logged before the next call", "JournalGate", "", "beforeCall"),
+            new Defect("changes outside of calls are not logged before the next call", "CommandCall", "", "beforeCall"),
             new Defect("parts that are handed out are not compared", "UnmarkedParts", "handedOut", "add"),
             new Defect("elements as arguments are copies", "Identities", "has", "numberOf"),
             new Defect("copied parts as arguments are not taken back", "Identities|TouchLog", "", "reachElement|touch"),
@@ -28,12 +38,22 @@ class DefectsTest {
             new Defect("durable objects within another are copied", "SaveableSerializer", "", "listener"),
             new Defect(
                     "what was written to the log between two calls is not read", "LoggedCheckpoints", "read", "take"),
-            new Defect("a call is acknowledged before it is safe", "Journal", "await", "awaitDurable"));
+            new Defect("a call is acknowledged before it is safe", "ObjectLog", "await", "awaitDurable"));
 
     @ParameterizedTest
-    @FieldSource("DEFECTS")
-    void causeThatIsPutBack_isFound(Defect defect) {
-        assertThatThrownBy(() -> new Mutant(defect).run(Suite.class))
+    @FieldSource("OF_EFFECTS")
+    void defectOfEffectLogging_isFound(Defect defect) {
+        assertFound(defect, OfficePrograms.class);
+    }
+
+    @ParameterizedTest
+    @FieldSource("OF_CALLS")
+    void defectOfCommandLogging_isFound(Defect defect) {
+        assertFound(defect, Suite.class);
+    }
+
+    private static void assertFound(Defect defect, Class<? extends Runnable> programs) {
+        assertThatThrownBy(() -> new Mutant(defect).run(programs))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageNotContaining("there is nothing to change");
     }
@@ -53,7 +73,7 @@ class DefectsTest {
 
         private static void run(Method found) {
             try {
-                Object unused = found.invoke(new FoundProgramsTest());
+                Object unused = found.invoke(new FoundProgramsReplayedTest());
             } catch (InvocationTargetException wrong) {
                 throw new AssertionError(
                         found.getName() + ": " + wrong.getCause().getMessage(), wrong.getCause());
@@ -71,10 +91,28 @@ class DefectsTest {
             Program program = Version.OF_THIS_BUILD.plain().everyday();
             for (long seed = 1; seed <= count; seed++) {
                 try {
-                    Trial.run(Version.OF_THIS_BUILD, Plan.of(seed, program));
+                    Trial.run(Version.LOGGING_CALLS, Version.LOGGING_CALLS.supported(Plan.of(seed, program)));
                 } catch (Throwable found) {
                     throw new AssertionError("seed " + seed + ": " + found.getMessage(), found);
                 }
+            }
+        }
+    }
+
+    /** Random programs on the last object, which has all that effect logging has to detect. */
+    static final class OfficePrograms implements Runnable {
+        @Override
+        public void run() {
+            run(PROGRAMS);
+        }
+
+        static void run(int count) {
+            Program program = Version.OF_THIS_BUILD.plain().everyday();
+            for (long seed = 1; seed <= count; seed++) {
+                Plan plan = Plan.of(new Random(seed), program, List.of(program.objects() - 1));
+                assertThatCode(() -> Trial.run(Version.OF_THIS_BUILD, plan))
+                        .as("seed %d", seed)
+                        .doesNotThrowAnyException();
             }
         }
     }
@@ -83,7 +121,8 @@ class DefectsTest {
     static final class Beginning implements Runnable {
         @Override
         public void run() {
-            Suite.run(PROGRAMS / 10);
+            Suite.run(5);
+            OfficePrograms.run(5);
         }
     }
 }

@@ -47,8 +47,12 @@ class FoundProgramsTest {
         throw new IllegalArgumentException("nobody does " + text);
     }
 
+    Version version() {
+        return Version.OF_THIS_BUILD;
+    }
+
     private void isRight() throws Throwable {
-        Trial.run(Version.OF_THIS_BUILD, new Plan(List.copyOf(objects), legs));
+        Trial.run(version(), new Plan(List.copyOf(objects), legs));
     }
 
     @Test

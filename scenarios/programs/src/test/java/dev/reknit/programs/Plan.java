@@ -25,7 +25,10 @@ record Plan(List<Integer> objects, List<Leg> legs) {
             objects.add(random.nextInt(program.objects()));
         }
         List.copyOf(objects).forEach(each -> objects.addAll(program.needs(each)));
-        List<Integer> all = List.copyOf(objects);
+        return of(random, program, List.copyOf(objects));
+    }
+
+    static Plan of(Random random, Program program, List<Integer> all) {
         List<Leg> legs = new ArrayList<>();
         for (int i = 2 + random.nextInt(4); i > 0; i--) {
             List<Step> steps = steps(random, program, all);

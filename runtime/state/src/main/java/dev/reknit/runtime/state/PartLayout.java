@@ -113,7 +113,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         // A woven lambda logs its writes, except those to captured arrays if another thread runs it.
         boolean onlyArrays = type.isHidden() && TouchLog.hasBarriers(type);
         List<Field> fields = new ArrayList<>();
-        Class<?> each = GeneratedClasses.bean(type);
+        Class<?> each = type.isHidden() ? type : GeneratedClasses.bean(type);
         for (; !TypeRules.isJdk(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {

@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.LogSettings;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
@@ -14,6 +15,9 @@ import java.util.List;
 
 /** A run of the program, as far as durable objects know: an environment of its own, with a store that outlives it. */
 public final class Run implements AutoCloseable {
+    private static final FolderStoreSettings SETTINGS =
+            FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(1 << 19));
+
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
     private final RecordedEvents events = new RecordedEvents();
     private final Environment.Binding binding;
@@ -28,13 +32,13 @@ public final class Run implements AutoCloseable {
 
     /** Begins a run, with the store in a folder. */
     public static Run in(Path folder) {
-        FolderStore store = FolderStore.open(folder, FolderStoreSettings.DEFAULTS);
+        FolderStore store = FolderStore.open(folder, SETTINGS);
         return new Run(store, store);
     }
 
     /** The same, with something that is done whenever a checkpoint was taken and is about to be written. */
     static Run in(Path folder, Runnable beforeWriting) {
-        FolderStore store = FolderStore.open(folder, FolderStoreSettings.DEFAULTS);
+        FolderStore store = FolderStore.open(folder, SETTINGS);
         Store used = (Store) Proxy.newProxyInstance(
                 Store.class.getClassLoader(), new Class<?>[] {Store.class}, (self, method, given) -> {
                     if (method.getName().equals("writeSnapshot")) {
