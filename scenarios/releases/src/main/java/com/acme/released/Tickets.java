@@ -1,7 +1,6 @@
 package com.acme.released;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.Redundant;
@@ -11,7 +10,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Has replicas within one process, which vote on each result. */
-@Checkpointed(journal = JournalMode.EFFECTS, onDivergence = OnDivergence.REFUSE)
+@Checkpointed(onDivergence = OnDivergence.REFUSE)
 @Redundant(replicas = 3, strategy = Strategy.VOTE)
 class Tickets {
     private final List<UUID> issued = new ArrayList<>();

@@ -223,7 +223,10 @@ final class TouchRules {
             if (arguments.length > 0 && (!name.startsWith("get") || name.startsWith("getAnd"))) {
                 barriers[1] = Barrier.WRITING;
             }
-        } else if (name.startsWith("invoke") || name.equals("bindTo")) {
+        } else if (name.startsWith("invoke")
+                || name.equals("bindTo")
+                || owner.endsWith("ThreadLocal")
+                || owner.startsWith("java/lang/ScopedValue")) {
             Arrays.fill(barriers, 1, barriers.length, Barrier.ESCAPING);
         } else if (opcode == Opcodes.INVOKEINTERFACE && !isContainer && !startsWithAny(owner, PIPES)) {
             Arrays.fill(barriers, Barrier.PASSING);

@@ -52,6 +52,7 @@ public final class TouchLog {
     /** The JDK may write to an object, but not to those that it refers to. */
     public static void writing(@Nullable Object target, @Nullable UndoLog log) {
         if (log != null && target != null && !(target instanceof TrackedCollection)) {
+            log.touches().forgetSearches();
             log.touches().touch(target, PartWalk.Depth.OBJECT);
         }
     }

@@ -141,6 +141,11 @@ final class Touches {
         }
     }
 
+    /** Code is changing an untracked object, through which it may hand a part to a service. */
+    void forgetSearches() {
+        searched = null;
+    }
+
     private boolean isFirstSearch(Object holder) {
         enterEpoch();
         if (searched == null) {

@@ -11,6 +11,7 @@ import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +69,21 @@ class ReflectedWritesTest {
     static final class Unseen extends Lines {
         @Journaled
         void add(int amount) throws ReflectiveOperationException {
+            Reflecting.addBehind(new WeakReference<>(last()), amount);
+        }
+
+        @Journaled
+        void addInContext(int amount) throws ReflectiveOperationException {
             Reflecting.TARGET.set(last());
             Reflecting.addToTarget(amount);
         }
+    }
+
+    @Test
+    void partInAThreadLocal_isSavedWhenTheCallReturns() throws ReflectiveOperationException {
+        saved(new Unseen(), LARGE).addInContext(5);
+
+        assertThat(afterCrash(Unseen::new).total()).isEqualTo(5);
     }
 
     @ParameterizedTest

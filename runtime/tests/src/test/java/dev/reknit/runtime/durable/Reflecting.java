@@ -1,10 +1,12 @@
 package dev.reknit.runtime.durable;
 
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
+import java.util.Objects;
 
 /** Writes as a library does: the classes that it writes to know nothing of it. */
 final class Reflecting {
-    /** Hands an object over without passing it, so that no call copies it and only an audit finds the write. */
+    /** Hands an object over without passing it. */
     static final ThreadLocal<Object> TARGET = new ThreadLocal<>();
 
     private Reflecting() {}
@@ -29,5 +31,10 @@ final class Reflecting {
         Field field = object.getClass().getDeclaredField("total");
         field.setAccessible(true);
         return field;
+    }
+
+    /** No barrier looks into a weak reference. */
+    static void addBehind(WeakReference<?> target, int amount) throws ReflectiveOperationException {
+        addUnseen(Objects.requireNonNull(target.get()), amount);
     }
 }

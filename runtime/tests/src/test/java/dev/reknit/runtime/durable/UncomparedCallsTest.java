@@ -99,8 +99,9 @@ class UncomparedCallsTest {
     static final class Copied {
         private final Vector<Integer> vector = new Vector<>();
         private final Hashtable<String, Integer> table = new Hashtable<>();
-        private final Map<String, Integer> collected =
-                Stream.of("a100", "a101").collect(Collectors.toMap(each -> each, String::length));
+        // A collector whose result goes directly into a field would create a tracked map.
+        private final Map<String, Integer> collected = Objects.requireNonNull(
+                Stream.of("a100", "a101").collect(Collectors.toMap(each -> each, String::length)));
         private @Nullable StringBuilder text;
     }
 
