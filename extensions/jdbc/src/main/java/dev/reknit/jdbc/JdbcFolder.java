@@ -1,5 +1,6 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.RemoteFolder;
 import dev.reknit.runtime.store.StoreException;
@@ -8,8 +9,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -240,6 +243,12 @@ final class JdbcFolder implements RemoteFolder {
     @Override
     public void onFailure(Consumer<IOException> listener) {
         chain().onFailure(listener);
+    }
+
+    @Override
+    public LeaseStore openLocks(Map<String, String> settings) {
+        Duration length = JdbcLeaseStoreProvider.length(settings);
+        return new JdbcLeaseStore(database.retain(), length);
     }
 
     @Override

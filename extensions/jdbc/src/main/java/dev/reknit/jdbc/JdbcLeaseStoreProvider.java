@@ -37,7 +37,7 @@ public final class JdbcLeaseStoreProvider implements LeaseStoreProvider {
         return new JdbcLeaseStore(connection.database(length.toMillis()), length);
     }
 
-    private static Duration length(Map<String, String> settings) {
+    static Duration length(Map<String, String> settings) {
         String text = settings.getOrDefault(LEASE, "10s");
         try {
             Duration length = Duration.parse(text.startsWith("P") ? text : "PT" + text);

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.lock.LeaseStore;
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,4 +36,7 @@ public interface RemoteFolder extends Folder {
 
     /** Makes the next outage a permanent failure. */
     void failOnOutage();
+
+    /** Opens a lock store on the same server, with the properties under {@code reknit.locks}. */
+    LeaseStore openLocks(Map<String, String> settings);
 }
