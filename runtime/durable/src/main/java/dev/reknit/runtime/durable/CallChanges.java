@@ -122,10 +122,25 @@ final class CallChanges implements ChangedObjects {
             state.changed().changed(object);
             any = true;
             changedGiven(object);
-            if ((table.compares() && table.comparesLittle())
-                    || (unmarked.isAnyHandedOut() && !HandedOutParts.isLarge(object))) {
+            if (isComparedByCalls(object)) {
                 boolean unused = table.isChanged(object, true); // What it holds now is what the call has left.
             }
+        }
+    }
+
+    private boolean isComparedByCalls(Object object) {
+        return (table.compares() && table.comparesLittle())
+                || (unmarked.isAnyHandedOut() && !HandedOutParts.isLarge(object));
+    }
+
+    @Override
+    public void changedElement(Object array, int index) {
+        if (isComparedByCalls(array) || !table.outdate(array)) {
+            changed(array);
+        } else {
+            state.changed().changedElement(array, index);
+            any = true;
+            changedGiven(array);
         }
     }
 

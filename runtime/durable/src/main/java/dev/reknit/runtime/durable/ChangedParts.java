@@ -1,19 +1,16 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.Keys;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.collections.BinOrder;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.lang.reflect.Array;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +67,7 @@ final class ChangedParts implements ChangedObjects {
             return true;
         }
         Set<@Nullable Object> keys = objects.get(collection);
-        return keys != null && (keys == ALL_KEYS || keys.contains(key));
+        return keys != null && (keys == ALL_KEYS || keys.contains(Keys.token(key)));
     }
 
     @Override
@@ -94,7 +91,7 @@ final class ChangedParts implements ChangedObjects {
         if (keys == ALL_KEYS) {
             return;
         }
-        if (size >= MOST || (keys == null && !isByKey(collection))) {
+        if (size >= MOST || (keys == null && !Keys.areSavedFor(collection)) || isCheaperToCompare(collection, keys)) {
             changed(collection);
             return;
         }
@@ -102,20 +99,20 @@ final class ChangedParts implements ChangedObjects {
             keys = new LinkedHashSet<>(); // In the order in which they came into the collection.
             objects.put(collection, keys);
         }
-        if (keys.add(key)) {
+        if (keys.add(Keys.token(key))) {
             size++;
         }
     }
 
-    /** What {@link GraphEncoding} takes keys for. A comparator decides otherwise than {@code equals} what one key is. */
-    private static boolean isByKey(Object collection) {
-        if (collection instanceof HashMap || collection instanceof HashSet || collection instanceof ConcurrentHashMap) {
-            return true;
-        }
-        if (collection instanceof SortedMap<?, ?> map) {
-            return map.comparator() == null;
-        }
-        return collection instanceof SortedSet<?> set && set.comparator() == null;
+    @Override
+    public void changedElement(Object array, int index) {
+        changed(array, index);
+    }
+
+    private static boolean isCheaperToCompare(Object collection, @Nullable Set<?> indexes) {
+        return indexes != null
+                && collection.getClass().isArray()
+                && indexes.size() > Math.min(MOST / 16, Array.getLength(collection) / 32);
     }
 
     /** What this and another one have. One of the two becomes that, and is returned. */

@@ -233,6 +233,9 @@ final class Recovery implements ReplayListener {
         if (decoding.know(durable.unsaved().table())
                 && newest.gap() == 0
                 && (file == null || !file.isUnderFormerName())) {
+            if (durable.effects() != null) {
+                decoding.resumeEdits(durable.unsaved().table());
+            }
             durable.buildOn(file);
             durable.unsaved().begin(position, newest.isAny());
         }

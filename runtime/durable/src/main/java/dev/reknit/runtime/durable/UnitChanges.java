@@ -138,6 +138,11 @@ final class UnitChanges implements ChangedObjects {
     }
 
     @Override
+    public void changedElement(Object array, int index) {
+        tell(array, each -> each.mayHave(array), each -> each.calls().changedElement(array, index));
+    }
+
+    @Override
     public void copied(Object object) {
         tell(object, each -> each.isChangedInUnit(object), each -> each.calls().changed(object));
     }

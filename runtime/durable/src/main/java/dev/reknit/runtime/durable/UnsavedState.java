@@ -607,6 +607,10 @@ final class UnsavedState implements ObjectTable.Listener {
         gather();
         looks.lookAtFile(Long.MAX_VALUE, this::found);
         reflected.beforeFile(last);
+        table.takeOutdated(array -> {
+            changed.changed(array);
+            dirty = true;
+        });
         if (!dirty || changed.isKnown() || table.comparesLittle()) {
             // What is known to have changed is written if anything is, so only then need it not be compared.
             Consumer<Object> late = unmarked.foundByCheckpoint();

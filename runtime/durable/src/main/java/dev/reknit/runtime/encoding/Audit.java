@@ -63,6 +63,9 @@ public final class Audit {
             return false;
         }
         met++;
+        if (table.histories().get(number) instanceof FieldHistory fields) {
+            return !table.histories().matches(object, fields) && object.reknit$mark() < 0;
+        }
         return !(read && table.prints().is(number, table.trial().print())) && object.reknit$mark() < 0;
     }
 

@@ -18,6 +18,11 @@ final class BitSetSerializer extends Serializer {
     }
 
     @Override
+    void writeFields(Object object, int size, StateWriter to) {
+        to.putInt(size);
+    }
+
+    @Override
     void write(Object object, StateWriter to) {
         long[] words = ((BitSet) object).toLongArray();
         to.putInt(words.length);

@@ -1,32 +1,62 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.state.collections.StoredKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** The {@link EditHistory} of each large collection of one graph. Refers to no live object. Guarded by its lock. */
+/** The {@link History} of each large object of one graph. Refers to no live object. Guarded by the graph's lock. */
 final class EditHistories {
-    final Map<Long, EditHistory> byNumber = new HashMap<>();
+    /** An object gets a history from this length on before it has ever changed. Most never do. */
+    static final int MIN_UNCHANGED_BYTES = 512;
+
     final Scan scan;
 
-    /** The revisions in the checkpoint file that was encoded last, until that is known to be durable. */
-    List<Revision> ofFile = List.of();
+    /** The histories in the checkpoint file that was encoded last, until that is known to be durable. */
+    List<History> ofFile = List.of();
 
+    private final ObjectTable table;
+    private final Key probe = new Key();
+    private Map<Key, History> byNumber = new HashMap<>();
+
+    /** The histories from before {@link #beginAnew}. */
+    private Map<Key, History> previous = Map.of();
+
+    private @Nullable FieldValues values;
     private long encodings;
 
-    /** A collection as one checkpoint has it. */
-    record Revision(EditHistory history, long editCount) {
-        void committed(boolean forFiles) {
-            history.committed(editCount, forFiles);
+    /** The bytes of new byte arrays since all was last written. */
+    private long binaryBytes;
+
+    /** An object's number; mutable so that a lookup allocates nothing. */
+    private static final class Key {
+        long number;
+
+        Key of(long now) {
+            number = now;
+            return this;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key && key.number == number;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(number);
         }
     }
 
-    EditHistories(ClassTable classes) {
+    EditHistories(ObjectTable table) {
+        this.table = table;
         List<StoredClass> known = new ArrayList<>();
         scan = new Scan(number -> {
             while (known.size() <= number - ClassTable.FIRST) {
-                known.add(new StoredClass(classes.descriptor(ClassTable.FIRST + known.size())));
+                known.add(new StoredClass(table.classes().descriptor(ClassTable.FIRST + known.size())));
             }
             return known.get(number - ClassTable.FIRST);
         });
@@ -36,20 +66,122 @@ final class EditHistories {
         return ++encodings;
     }
 
+    @Nullable
+    History get(long number) {
+        return byNumber.isEmpty() ? null : byNumber.get(probe.of(number));
+    }
+
+    void put(History history) {
+        if (get(history.number) != history) {
+            byNumber.put(new Key().of(history.number), history);
+        }
+    }
+
     void forget(long number) {
         if (!byNumber.isEmpty()) {
-            byNumber.remove(number);
+            byNumber.remove(probe.of(number));
         }
+    }
+
+    /** Has each object written whole when it changes next. Keeps the fields, which an {@link Audit} compares. */
+    void forgetAll() {
+        byNumber.values().removeIf(EditHistory.class::isInstance);
+        byNumber.values().forEach(each -> each.reset(History.NONE));
+    }
+
+    /** Sets the histories aside. An encoding of the whole graph continues those of the objects that it reaches. */
+    void beginAnew() {
+        previous = byNumber;
+        byNumber = new HashMap<>();
+        binaryBytes = 0;
+    }
+
+    @Nullable
+    History previous(long number) {
+        return previous.isEmpty() ? null : previous.get(probe.of(number));
+    }
+
+    void forgetPrevious() {
+        if (!previous.isEmpty()) {
+            previous = Map.of();
+        }
+    }
+
+    /** Returns whether to copy a collection that has not changed yet. Binary data is mostly replaced, not edited. */
+    boolean isWorthACopy(Object collection) {
+        if (collection instanceof byte[] bytes && bytes.length >= MIN_UNCHANGED_BYTES) {
+            binaryBytes += bytes.length;
+            return binaryBytes <= EditHistory.MAX_BYTES / 4;
+        }
+        return true;
+    }
+
+    /** Reads the fields of a woven object; the caller releases them. */
+    FieldValues read(Object object, Serializer serializer) {
+        if (values == null) {
+            values = new FieldValues(table);
+        }
+        values.read(object, serializer);
+        return values;
+    }
+
+    /** Returns whether a woven object has the fields of its newest revision. */
+    boolean matches(Object object, FieldHistory history) {
+        FieldValues fields = read(object, Serializers.of(object));
+        try {
+            return table.trial().test(to -> history.matches(fields, to));
+        } finally {
+            fields.release();
+        }
+    }
+
+    /** As {@link GraphDecoding#resumeEdits}. */
+    void resume(StoredGraph stored) {
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            Object object = stored.slots().objects[slot];
+            long length = object == null ? 0 : stored.bodyLength(slot);
+            if (object == null || length < MIN_UNCHANGED_BYTES || length > EditHistory.MAX_BYTES) {
+                continue;
+            }
+            Serializer serializer = Serializers.of(object);
+            if (EditWriter.supports(serializer)
+                    && !StoredKey.isLogged(object)
+                    && serializer.descriptor().equals(stored.typeOf(slot).descriptor)) {
+                long number = stored.slots().number(slot);
+                History history = serializer instanceof SaveableSerializer
+                        ? resumeFields(object, number, serializer, stored.body(slot))
+                        : resumeElements(object, number, serializer, stored.body(slot));
+                put(history);
+            }
+        }
+    }
+
+    private History resumeFields(Object object, long number, Serializer serializer, byte[] body) {
+        FieldHistory history = new FieldHistory(number, serializer.descriptor());
+        FieldValues fields = read(object, serializer);
+        boolean same = table.trial().test(to -> {
+            history.writeAll(fields, to);
+            return Arrays.equals(to.bytes(), 0, to.length(), body, 0, body.length);
+        });
+        fields.release();
+        history.reset(same ? history.count : History.NONE);
+        return history;
+    }
+
+    /** The first change is found by comparing, since the recovered order may not be the stored one. */
+    private History resumeElements(Object collection, long number, Serializer serializer, byte[] body) {
+        EditHistory history = new EditHistory(number, PieceTable.firstRevision(body));
+        history.measured(body.length);
+        if (isWorthACopy(collection)) {
+            history.keep(new PieceTable(body, serializer.descriptor(), scan));
+        }
+        history.reset(history.count);
+        return history;
     }
 
     /** As {@link ObjectTable#fileWritten}. */
     void fileWritten(boolean logBuildsOnIt) {
-        for (Revision each : ofFile) {
-            each.committed(true);
-            if (logBuildsOnIt) {
-                each.committed(false);
-            }
-        }
+        ofFile.forEach(each -> each.fileWritten(logBuildsOnIt));
         ofFile = List.of();
     }
 }

@@ -2,98 +2,149 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.lang.ref.SoftReference;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revisions of one collection or array since it was written whole. Guarded by the graph's lock.
+ * The history of a collection or array: its recent edits, and an encoded copy to compare it with.
  *
- * <p>Each encoding that finds a change adds an edit, <em>whether or not its checkpoint is committed</em>; a rollback
- * is just a later edit. So the history never branches, and every state that a reader can have is one of its revisions.
- * A checkpoint carries all edits since the revision that its readers are known to have, and these skip the ones that
- * they have applied. To discard a history is always safe: the collection is written whole.
+ * <p>The copy is only brought up to date for a comparison. It is dropped with the edits that it lacks, when those are
+ * longer than the collection; writing the collection whole after that at most doubles the bytes.
  */
-final class EditHistory {
-    private static final long NONE = -1;
+final class EditHistory extends History {
+    /** A comparison holds several copies of a body, each in one array. */
+    static final int MAX_BYTES = (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 16);
 
-    /** The number of the collection's class. */
-    final int type;
+    private static final byte[] NO_BYTES = {};
+    private static final int[] NO_STARTS = {};
 
     /** Knows the changes since the newest revision; null if these have to be found by comparing. */
     @Nullable
     SpliceRecorder recorder;
 
-    /** The number of the encoding that wrote it last. */
-    long encoding;
-
     private final int firstRevision;
-    private final Deque<byte[]> edits = new ArrayDeque<>(0);
-    private long editBytes;
-    private SoftReference<PieceTable> contents;
 
-    /** How many edits there have been; only the last of them are retained. */
-    private long count;
+    /** The retained edits, each behind its length. */
+    private byte[] edits = NO_BYTES;
 
-    /** How many of them the readers of the next checkpoint have, in the log and in a file. */
-    private long inLog = NONE;
+    private int[] starts = NO_STARTS;
+    private int retained;
+    private int end;
 
-    private long inFile = NONE;
+    private @Nullable SoftReference<PieceTable> copy;
+    private long copyRevision;
 
-    EditHistory(int type, int firstRevision, PieceTable contents) {
-        this.type = type;
+    /** The bytes of the body when it was last encoded whole, and the recorder's size then. */
+    private long length;
+
+    private int size;
+
+    EditHistory(long number, int firstRevision) {
+        super(number);
         this.firstRevision = firstRevision;
-        this.contents = new SoftReference<>(contents);
     }
 
-    /** Returns the newest revision; null if the garbage collector has cleared it. */
-    @Nullable
-    PieceTable contents() {
-        return contents.get();
-    }
-
-    long count() {
-        return count;
-    }
-
+    /** Returns the newest revision as entries name it. */
     int revision() {
         return firstRevision + (int) count;
     }
 
-    /** Adds an edit. Retains edits while a checkpoint may need them and they are at most half as long as the result. */
-    void add(byte[] edit, PieceTable result) {
-        if (!contents.refersTo(result)) {
-            contents = new SoftReference<>(result);
-        }
-        edits.add(edit);
-        editBytes += edit.length;
-        count++;
-        while (editBytes > result.length() / 2 || count - edits.size() < Math.min(inLog, inFile)) {
-            editBytes -= edits.remove().length;
-        }
+    /** Notes the length of the body. */
+    void measured(long bytes) {
+        length = bytes;
+        size = recorder == null ? 0 : recorder.size();
     }
 
-    /** Notes that later checkpoints in the log, or in files, build on one that has so many edits. */
-    void committed(long editCount, boolean forFiles) {
-        if (forFiles) {
-            inFile = Math.max(inFile, editCount);
-        } else {
-            inLog = Math.max(inLog, editCount);
-        }
+    private int estimatedLength() {
+        double growth = recorder == null || size == 0 ? 1 : (double) recorder.size() / size;
+        return (int) Math.min(MAX_BYTES, length * growth);
     }
 
-    /** Returns the edits that a reader may lack, the oldest first; null if it needs the whole collection. */
+    /** Keeps a copy of the newest revision. */
+    void keep(PieceTable contents) {
+        copy = new SoftReference<>(contents);
+        copyRevision = count;
+    }
+
+    /** Returns the newest revision; null if there is no copy. */
     @Nullable
-    Deque<byte[]> missing(boolean forFile) {
-        long missing = count - (forFile ? inFile : inLog);
-        if (missing > edits.size()) {
-            return null;
+    PieceTable updateCopy() {
+        PieceTable contents = copy == null ? null : copy.get();
+        for (; contents != null && copyRevision < count; copyRevision++) {
+            ByteInput in = new ByteInput(edits, start(copyRevision), end);
+            int from = in.skip(in.count());
+            contents.apply(Arrays.copyOfRange(edits, from, in.at));
         }
-        Deque<byte[]> last = new ArrayDeque<>((int) missing);
-        for (Iterator<byte[]> each = edits.descendingIterator(); last.size() < missing; ) {
-            last.addFirst(each.next());
+        return contents;
+    }
+
+    /** Adds an edit, which stands behind its length in a range of bytes. */
+    void add(byte[] bytes, int from, int to) {
+        int added = to - from;
+        int limit = estimatedLength();
+        if (added > limit) {
+            dropBefore(count);
+            copy = null;
+            count++;
+            return;
         }
-        return last;
+        if (added > edits.length - end) {
+            makeRoom(added, limit);
+        }
+        if (retained == starts.length) {
+            starts = Arrays.copyOf(starts, 2 * retained + 2);
+        }
+        System.arraycopy(bytes, from, edits, end, added);
+        starts[retained++] = end;
+        end += added;
+        count++;
+    }
+
+    private void makeRoom(int added, int limit) {
+        long needed = Math.min(Math.min(base(true), base(false)), copy == null ? count : copyRevision);
+        long first = Math.max(needed, count - retained);
+        if (end - start(first) > limit) {
+            while (end - start(first) > limit / 2) {
+                first++;
+            }
+        }
+        dropBefore(first);
+        int capacity = (end + added) * 3 / 2;
+        if (capacity > edits.length || capacity < edits.length / 8) {
+            edits = Arrays.copyOf(edits, capacity);
+        }
+    }
+
+    private void dropBefore(long revision) {
+        int from = start(revision);
+        int kept = (int) (count - revision);
+        for (int i = 0; i < kept; i++) {
+            starts[i] = starts[retained - kept + i] - from;
+        }
+        retained = kept;
+        end -= from;
+        System.arraycopy(edits, from, edits, 0, end);
+        if (copyRevision < revision) {
+            copy = null;
+        }
+    }
+
+    /** Returns where the edit begins that applies to a retained revision. */
+    private int start(long revision) {
+        return revision == count ? end : starts[retained - (int) (count - revision)];
+    }
+
+    /** Writes the edits that a reader may lack; returns false if some are gone, or they exceed half the body. */
+    boolean writeMissing(boolean forFile, RecordOutput output) {
+        long base = base(forFile);
+        if (base < count - retained || end - start(base) > estimatedLength() / 2) {
+            return false;
+        }
+        if (base < count) {
+            EditEntries.begin(number, EditEntries.EDITS, firstRevision + (int) base, output);
+            output.writer().putBytes(edits, start(base), end - start(base));
+            output.end();
+        }
+        return true;
     }
 }

@@ -1,40 +1,39 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.encoding.EditHistories.Revision;
 import dev.reknit.runtime.state.InstanceLock;
-import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
+import dev.reknit.runtime.state.collections.StoredKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the collections and arrays of one {@link GraphEncoding}: as edits if their {@link EditHistory} allows it,
- * otherwise whole. An edit comes from a {@link SpliceRecorder}, at the cost of the change; or else from an {@link
- * ElementDiff} against the previous revision, at the cost of encoding the collection.
+ * Writes the collections, arrays and woven objects of one {@link GraphEncoding}: by their changes if their {@link
+ * History} allows it, otherwise whole.
  */
 final class EditWriter {
-    /** A shorter body is not worth the memory of a history. */
-    private static final int MIN_BYTES = 512;
+    /** A shorter collection takes little more than an edit. */
+    private static final int MIN_COLLECTION_BYTES = 64;
 
-    /** A comparison holds several copies of a body, each in one array. */
-    private static final long MAX_BYTES = Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 16);
+    private static final int MIN_OBJECT_BYTES = 256;
+
+    /** A smaller collection gets its recorder with its first comparison. */
+    private static final int MIN_RECORDED = 32;
 
     private final EditHistories histories;
     private final RecordOutput output;
     private final StateWriter to;
     private final InstanceLock lock;
+    private final EditFinder finder;
     private final boolean forFile;
     private final long encoding;
-    private final List<Revision> revisions = new ArrayList<>();
+    private final List<History> written = new ArrayList<>();
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
 
     EditWriter(EditHistories histories, RecordOutput output, InstanceLock lock, boolean forFile) {
@@ -42,23 +41,25 @@ final class EditWriter {
         this.output = output;
         this.to = output.writer();
         this.lock = lock;
+        this.finder = new EditFinder(to, lock);
         this.forFile = forFile;
         this.encoding = histories.nextEncoding();
         if (forFile) {
-            histories.ofFile = revisions;
+            histories.ofFile = written;
         }
     }
 
     static boolean supports(Serializer serializer) {
-        return serializer instanceof ElementsSerializer
+        return serializer instanceof SaveableSerializer
+                || serializer instanceof ElementsSerializer
                 || serializer instanceof EntriesSerializer
                 || serializer instanceof ArraySerializer
                 || serializer instanceof BitSetSerializer;
     }
 
-    /** Returns whether this encoding has the newest revision of an object already. */
+    /** Returns whether this encoding has all changes of an object already. */
     boolean hasWritten(long number) {
-        EditHistory history = revisions.isEmpty() ? null : histories.byNumber.get(number);
+        History history = written.isEmpty() ? null : histories.get(number);
         return history != null && history.encoding == encoding;
     }
 
@@ -68,148 +69,219 @@ final class EditWriter {
     }
 
     void logged() {
-        revisions.forEach(each -> each.committed(false));
-    }
-
-    /** Writes a collection that the store does not have. */
-    void writeNew(Object collection, long number, Serializer serializer) {
-        histories.forget(number);
-        writeFirst(collection, number, serializer, true);
-    }
-
-    /** Writes a collection that was saved before. If that throws, it is left without a history. */
-    void writeChanged(Object collection, long number, Serializer serializer) {
-        EditHistory history = histories.byNumber.remove(number);
-        PieceTable contents = history == null ? null : history.contents();
-        if (history == null || contents == null) {
-            writeFirst(collection, number, serializer, false);
-            return;
+        for (int i = 0; i < written.size(); i++) {
+            written.get(i).logged();
         }
-        byte[] body = null;
+    }
+
+    /** Keeps later encodings from repeating the edits of this one. */
+    void discard() {
+        written.forEach(each -> histories.forget(each.number));
+    }
+
+    /**
+     * Writes an object. If that throws, it is left without a history.
+     *
+     * @param isSaved whether the readers of this encoding have a revision of it
+     */
+    void write(Object object, long number, Serializer serializer, boolean isSaved) {
+        History before = isSaved ? histories.get(number) : histories.previous(number);
+        History after = null;
         try {
-            if (!addRecorded(collection, serializer, history, contents)) {
-                history.recorder = SpliceRecorder.attach(collection, lock);
-                body = output.aside(() -> serializer.write(collection, to));
-                PieceTable before = contents;
-                contents = new PieceTable(body, serializer.descriptor(), histories.scan);
-                addDifference(history, before, contents);
+            after = serializer instanceof SaveableSerializer
+                    ? writeObject(object, number, serializer, isSaved, (FieldHistory) before)
+                    : writeCollection(object, number, serializer, isSaved, (EditHistory) before);
+        } finally {
+            if (after == null) {
+                histories.forget(number);
             }
-        } catch (StateReadException | Refusal unfit) {
-            // Too deeply nested to index, or too long for one array. Any other refusal is thrown again here.
-            writeFirst(collection, number, serializer, false);
-            return;
         }
-        Deque<byte[]> missing = contents.length() > MAX_BYTES ? null : history.missing(forFile);
-        if (missing == null) {
-            writeWhole(number, history, contents);
-            return;
+        if (after != null) {
+            histories.put(after);
+            after.encoding = encoding;
+            after.encoded(forFile);
+            written.add(after);
         }
-        if (!missing.isEmpty()) {
-            EditEntries.writeEdits(number, missing, history.revision(), output);
-        }
-        edited.put(collection, body);
-        keep(number, history);
     }
 
-    private void writeFirst(Object collection, long number, Serializer serializer, boolean isNew) {
-        // Before the elements are read: another thread that changes them meanwhile invalidates it.
-        SpliceRecorder recorder = SpliceRecorder.attach(collection, lock);
-        int type = to.classOf(serializer);
-        output.begin(number, type);
-        if (!isNew || isLikelyEdited(collection)) {
-            output.copyUpTo(MAX_BYTES);
+    /**
+     * Writes some elements of a saved array. Returns false if it has to be {@linkplain #write compared}, as for each
+     * file: that finds the writes which no barrier has seen.
+     */
+    boolean writeElements(Object array, long number, Collection<?> indexes) {
+        if (forFile || !(histories.get(number) instanceof EditHistory history)) {
+            return false;
+        }
+        int[] sorted = new int[indexes.size()];
+        int count = 0;
+        for (Object each : indexes) {
+            sorted[count++] = (Integer) each;
+        }
+        Arrays.sort(sorted);
+        written.add(history);
+        finder.addElements(array, to.formOf(array.getClass()).descriptor().contents(), sorted, history);
+        try {
+            PieceTable unused = history.updateCopy(); // The next checkpoint needs it.
+        } catch (StateReadException tooDeeplyNested) {
+            histories.forget(number);
+            return false;
+        }
+        history.encoded(false);
+        return history.writeMissing(false, output);
+    }
+
+    // ---- woven objects
+
+    private @Nullable History writeObject(
+            Object object, long number, Serializer serializer, boolean isSaved, @Nullable FieldHistory before) {
+        int from = to.length();
+        if (before == null) {
+            output.begin(number, to.classOf(serializer));
+            serializer.write(object, to);
+            if (output.bodyLength() <= (isSaved ? MIN_OBJECT_BYTES : EditHistories.MIN_UNCHANGED_BYTES)) {
+                output.end();
+                return null;
+            }
+            to.cutTo(from);
+        }
+        FieldHistory history = before == null ? new FieldHistory(number, serializer.descriptor()) : before;
+        FieldValues values = histories.read(object, serializer);
+        try {
+            if (isSaved && history.base(forFile) != History.NONE) {
+                writeFields(history, values);
+                edited.put(object, null);
+            } else {
+                output.begin(number, to.classOf(serializer));
+                history.writeAll(values, to);
+                output.end();
+            }
+        } finally {
+            values.release();
+        }
+        return history;
+    }
+
+    private void writeFields(FieldHistory history, FieldValues values) {
+        int from = to.length();
+        output.begin(history.number, ClassTable.CHANGES);
+        to.putByte(EditEntries.FIELDS);
+        history.writeChanged(history.base(forFile), values, to);
+        if (output.bodyLength() > 1) {
+            output.end();
+        } else {
+            to.cutTo(from);
+        }
+    }
+
+    // ---- collections and arrays
+
+    private @Nullable History writeCollection(
+            Object collection, long number, Serializer serializer, boolean isSaved, @Nullable EditHistory history) {
+        if (history == null) {
+            return writeFirst(collection, number, serializer, isSaved);
+        }
+        if (finder.addRecorded(collection, serializer, history)) {
+            if (isSaved && history.writeMissing(forFile, output)) {
+                edited.put(collection, null);
+                return history;
+            }
+            return writeRecordedWhole(collection, serializer, history);
+        }
+        PieceTable contents = compare(collection, serializer, history);
+        if (contents == null) {
+            return writeFirst(collection, number, serializer, isSaved);
+        }
+        if (isSaved && history.writeMissing(forFile, output)) {
+            edited.put(collection, contents.body());
+            return history;
+        }
+        writeWhole(number, serializer, contents);
+        return nameRevision(history, contents.length());
+    }
+
+    /** Adds the changes by comparing, and returns the new body; null if there is nothing to compare it with. */
+    private @Nullable PieceTable compare(Object collection, Serializer serializer, EditHistory history) {
+        int from = to.length();
+        try {
+            PieceTable before = history.updateCopy();
+            if (before == null) {
+                return null;
+            }
+            // Before the elements are read: another thread that changes them meanwhile invalidates it.
+            history.recorder = SpliceRecorder.attach(collection, 0, lock);
+            byte[] body = output.aside(() -> serializer.write(collection, to));
+            if (body.length > EditHistory.MAX_BYTES) {
+                return null;
+            }
+            PieceTable contents = new PieceTable(body, serializer.descriptor(), histories.scan);
+            ElementBlock unused = contents.flatten();
+            finder.addDifference(before, contents, history);
+            return contents;
+        } catch (StateReadException | Refusal unfit) {
+            // Too deeply nested to index, or too long for one array. Writing it whole throws any other refusal again.
+            to.cutTo(from);
+            return null;
+        }
+    }
+
+    private @Nullable History writeFirst(Object collection, long number, Serializer serializer, boolean isSaved) {
+        SpliceRecorder recorder = SpliceRecorder.attach(collection, MIN_RECORDED, lock);
+        boolean byKey = !isSaved && StoredKey.isLogged(collection);
+        int minBytes = isSaved ? MIN_COLLECTION_BYTES : EditHistories.MIN_UNCHANGED_BYTES;
+        output.begin(number, to.classOf(serializer));
+        if (isSaved || (!byKey && histories.isWorthACopy(collection))) {
+            output.copyUpTo(EditHistory.MAX_BYTES);
         }
         serializer.write(collection, to);
-        byte[] body = output.takeCopy(MIN_BYTES);
+        long length = output.bodyLength();
+        byte[] body = output.takeCopy(minBytes);
         output.end();
-        if (body != null) {
-            PieceTable contents = new PieceTable(body, serializer.descriptor(), histories.scan);
-            EditHistory history = new EditHistory(type, PieceTable.firstRevision(body), contents);
-            history.recorder = recorder;
-            keep(number, history);
-        } else if (recorder != null) {
-            SpliceRecorder.distrust(collection);
+        if (byKey || length < minBytes) {
+            if (recorder != null) {
+                SpliceRecorder.distrust(collection);
+            }
+            return null;
         }
+        EditHistory history = new EditHistory(
+                number, body == null ? ThreadLocalRandom.current().nextInt() : PieceTable.firstRevision(body));
+        history.recorder = recorder;
+        if (body == null) {
+            return nameRevision(history, length);
+        }
+        history.measured(length);
+        history.keep(new PieceTable(body, serializer.descriptor(), histories.scan));
+        return history;
     }
 
-    /** Binary data is mostly replaced, and most maps are written by key: these get no history until they need one. */
-    private static boolean isLikelyEdited(Object collection) {
-        if (!(collection instanceof TrackedCollection) || !GraphEncoding.goesByKey(collection)) {
-            return !(collection instanceof byte[]);
-        }
-        Iterator<?> keys = (collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection).iterator();
-        boolean sorted = collection instanceof SortedMap || collection instanceof SortedSet;
-        return keys.hasNext() && !Keys.areEqualByBytes(keys.next(), sorted);
+    private @Nullable History writeRecordedWhole(Object collection, Serializer serializer, EditHistory history) {
+        output.begin(history.number, to.classOf(serializer));
+        serializer.write(collection, to);
+        long length = output.bodyLength();
+        output.end();
+        boolean unchanged = Objects.requireNonNull(history.recorder).isComplete(collection, lock);
+        return unchanged ? nameRevision(history, length) : null;
     }
 
-    /** Returns false, and leaves the contents unchanged, if no recorder knows all changes. */
-    private boolean addRecorded(Object collection, Serializer serializer, EditHistory history, PieceTable contents) {
-        SpliceRecorder recorder = history.recorder;
-        if (recorder == null || !recorder.isComplete(collection, lock)) {
-            return false;
-        }
-        if (recorder.isEmpty()) {
-            return true;
-        }
-        byte[] edit;
-        try {
-            edit = output.aside(() -> {
-                serializer.writeFields(collection, to);
-                to.putCount(recorder.size());
-                recorder.drain((index, removed, added) -> EditEntries.writeSplice(
-                        index, removed, to, () -> SpliceRecorder.read(collection, index, added, to::putReference)));
-            });
-        } catch (RuntimeException changedMeanwhile) {
-            return false; // If no other thread is the cause, the comparison throws the same.
-        }
-        if (!recorder.isComplete(collection, lock)) {
-            return false;
-        }
-        contents.apply(edit);
-        history.add(edit, contents);
-        return true;
-    }
-
-    private void addDifference(EditHistory history, PieceTable previous, PieceTable current) {
-        ElementBlock before = previous.flatten();
-        ElementBlock after = current.flatten();
-        if (Arrays.equals(before.bytes, after.bytes)) {
-            return;
-        }
-        byte[] edit = output.aside(() -> {
-            to.putBytes(after.bytes, 0, after.offset(0));
-            to.putCount(after.count);
-            ElementDiff.between(
-                    before,
-                    after,
-                    (index, removed, added) ->
-                            EditEntries.writeSplice(index, removed, to, () -> after.write(index, index + added, to)));
-        });
-        history.add(edit, current);
-    }
-
-    /** Continues the history, so that the log can go on with edits while a file with the whole is being written. */
-    private void writeWhole(long number, EditHistory history, PieceTable contents) {
-        byte[] body = contents.flatten().bytes;
-        output.begin(number, history.type);
+    private void writeWhole(long number, Serializer serializer, PieceTable contents) {
+        output.begin(number, to.classOf(serializer));
         int from = 0;
         for (int end : contents.cuts()) {
             if (from > 0) {
                 to.between();
             }
-            to.putBytes(body, from, end - from);
+            to.putBytes(contents.body(), from, end - from);
             from = end;
         }
         output.end();
-        if (body.length >= MIN_BYTES && body.length <= MAX_BYTES) {
-            EditEntries.writeRevision(number, history.revision(), output);
-            keep(number, history);
-        }
     }
 
-    private void keep(long number, EditHistory history) {
-        history.encoding = encoding;
-        revisions.add(new Revision(history, history.count()));
-        histories.byNumber.put(number, history);
+    /** Continues a history behind the whole collection, so that the log can go on with edits whatever a file has. */
+    private @Nullable History nameRevision(EditHistory history, long length) {
+        if (length < MIN_COLLECTION_BYTES) {
+            return null;
+        }
+        history.measured(length);
+        EditEntries.writeRevision(history.number, history.revision(), output);
+        return history;
     }
 }

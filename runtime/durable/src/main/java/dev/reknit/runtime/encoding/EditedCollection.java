@@ -38,8 +38,11 @@ final class EditedCollection {
     }
 
     private void apply(ByteInput in, PieceTable to) {
-        int current = revision != null ? revision : PieceTable.firstRevision(to.flatten().bytes);
         int first = in.four();
+        // A writer that has restarted knows only the bytes of the revision that it builds on.
+        int current = revision != null && Integer.compareUnsigned(revision - first, countEdits(in)) <= 0
+                ? revision
+                : PieceTable.firstRevision(to.body());
         int next = first;
         for (; !in.atEnd(); next++) {
             int from = in.skip(in.count());
@@ -50,9 +53,20 @@ final class EditedCollection {
         }
         if (next != current) {
             throw in.damaged("edits of object " + number + " from revision " + Integer.toUnsignedString(first)
-                    + " on, but the checkpoints before them lead to revision " + Integer.toUnsignedString(current));
+                    + " on, but the checkpoints before them lead to revision "
+                    + Integer.toUnsignedString(revision == null ? current : revision));
         }
         revision = current;
+    }
+
+    private static int countEdits(ByteInput in) {
+        int from = in.at;
+        int count = 0;
+        for (; !in.atEnd(); count++) {
+            int unused = in.skip(in.count());
+        }
+        in.at = from;
+        return count;
     }
 
     /**

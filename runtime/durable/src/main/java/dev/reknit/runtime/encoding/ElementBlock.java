@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import java.util.Arrays;
 
-/** Consecutive encoded elements, addressable by index. An entry of a map counts as one element. Immutable. */
+/** Consecutive encoded elements, addressable by index. An entry of a map counts as one element. */
 final class ElementBlock {
     final byte[] bytes;
     final int count;

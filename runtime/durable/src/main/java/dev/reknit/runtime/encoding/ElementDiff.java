@@ -1,6 +1,5 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.state.collections.SpliceRecorder.Splices;
 import java.util.Arrays;
 
 /**
@@ -23,6 +22,11 @@ final class ElementDiff {
     private int old;
 
     private int now;
+
+    /** Receives splices in ascending order. */
+    interface Splices {
+        void splice(int index, int removed, int added);
+    }
 
     private ElementDiff(ElementBlock before, ElementBlock after) {
         this.before = before;

@@ -47,16 +47,16 @@ final class ElementsSerializer extends Serializer {
     }
 
     @Override
-    void writeFields(Object object, StateWriter to) {
+    void writeFields(Object object, int size, StateWriter to) {
         Collection<?> collection = (Collection<?>) object;
-        to.putInt(TableLength.expected(collection, collection.size()));
+        to.putInt(TableLength.expected(collection, size));
         basis.write().accept(collection, to);
     }
 
     @Override
     void write(Object object, StateWriter to) {
-        writeFields(object, to);
         Collection<?> collection = (Collection<?>) object;
+        writeFields(object, collection.size(), to);
         for (Object each : collection) {
             to.between();
             to.putReference(each);

@@ -23,16 +23,16 @@ final class EntriesSerializer extends Serializer {
     }
 
     @Override
-    void writeFields(Object object, StateWriter to) {
+    void writeFields(Object object, int size, StateWriter to) {
         Map<?, ?> map = (Map<?, ?>) object;
-        to.putInt(TableLength.expected(map, map.size()));
+        to.putInt(TableLength.expected(map, size));
         basis.write().accept(map, to);
     }
 
     @Override
     void write(Object object, StateWriter to) {
-        writeFields(object, to);
         Map<?, ?> map = (Map<?, ?>) object;
+        writeFields(object, map.size(), to);
         map.forEach((key, value) -> {
             to.between();
             to.putReference(key);

@@ -214,6 +214,14 @@ public final class GraphDecoding {
         return current;
     }
 
+    /**
+     * Lets the next encodings write the changes of the large objects that the table {@linkplain #know knows}. If
+     * records of the log were read, the next file has to be a full one.
+     */
+    public void resumeEdits(ObjectTable table) {
+        table.histories().resume(stored);
+    }
+
     /** The object with a number, which is made if nothing that was made refers to it; null if there is none. */
     public @Nullable Object find(long number) {
         return made(number) == null && slots.find(number) >= 0 ? read(number) : made(number);

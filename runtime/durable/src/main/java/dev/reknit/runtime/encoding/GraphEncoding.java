@@ -7,8 +7,6 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +43,8 @@ public final class GraphEncoding {
         this.table = table;
         if (whole) {
             table.beginAnew();
+        } else {
+            table.histories().forgetPrevious();
         }
         output = new RecordOutput(table.classes(), table, sink);
         to = output.writer();
@@ -83,7 +83,9 @@ public final class GraphEncoding {
 
     /** Notes that the records were not committed: the new objects are unsaved again, and the edits are forgotten. */
     public void discard() {
-        table.forgetEdits(written());
+        if (edits != null) {
+            edits.discard();
+        }
         forEachNew(each -> table.forget(table.number(each)));
     }
 
@@ -132,11 +134,10 @@ public final class GraphEncoding {
     }
 
     /**
-     * Writes what a map has for some keys, or which of some elements a set has, if the table knows it. Falls back
-     * to {@link #changed(Object)} if equal keys may have different bytes,
-     * or its order is not that of the keys' nature.
+     * Writes some keys of a saved map or set, or some elements of a saved array. Falls back to {@link #changed(Object)}
+     * where that is not possible.
      *
-     * @param keys may be there or not
+     * @param keys {@linkplain Keys#token tokens} of keys that may be there or not, or the indexes in an array
      * @throws StateCaptureException as {@link #root}
      */
     public void changed(Object collection, Collection<?> keys) {
@@ -144,44 +145,38 @@ public final class GraphEncoding {
         if (known == 0) {
             return;
         }
-        boolean byKey = goesByKey(collection) && (edits == null || !edits.hasWritten(known));
-        WrittenKeys written = byKey ? WrittenKeys.of(collection, keys) : null;
-        if (written == null) {
-            changed(collection);
-            return;
-        }
-        table.histories().forget(known);
-        output.begin(known, ClassTable.CHANGES);
+        boolean done;
         try {
-            this.keys.add(written);
-            written.write(to);
+            done = collection.getClass().isArray()
+                    ? edits != null && table.outdate(collection) && edits.writeElements(collection, known, keys)
+                    : writeKeys(collection, known, keys);
         } catch (Refusal e) {
             throw refused(collection, e);
         }
-        output.end();
         drain(collection, false);
+        if (!done) {
+            changed(collection);
+        }
     }
 
-    /** Whether it says by {@code equals} or the keys' own order what one key is, and the order of the contents does not depend on their history. */
-    static boolean goesByKey(Object collection) {
-        if (collection instanceof SortedMap<?, ?> sorted) {
-            return sorted.comparator() == null;
+    private boolean writeKeys(Object collection, long number, Collection<?> tokens) {
+        boolean byKey = Keys.areSavedFor(collection) && (edits == null || !edits.hasWritten(number));
+        WrittenKeys written = byKey ? WrittenKeys.of(collection, tokens, edits != null) : null;
+        if (written == null) {
+            return false;
         }
-        if (collection instanceof SortedSet<?> sorted) {
-            return sorted.comparator() == null;
-        }
-        return switch (Serializers.of(collection).descriptor().name()) {
-            case "java.util.HashMap",
-                    "java.util.HashSet",
-                    "java.util.concurrent.ConcurrentHashMap",
-                    "java.util.EnumMap" -> true;
-            default -> false;
-        };
+        table.histories().forget(number);
+        keys.add(written);
+        output.begin(number, ClassTable.CHANGES);
+        written.write(to, table.trial());
+        output.end();
+        return true;
     }
 
     /** Gives out the last records. */
     public void finish() {
         output.flush();
+        table.histories().forgetPrevious();
     }
 
     /**
@@ -209,10 +204,8 @@ public final class GraphEncoding {
                     output.begin(number, to.classOf(serializer));
                     serializer.write(object, to);
                     output.end();
-                } else if (isSaved && object == from) {
-                    edits.writeChanged(object, number, serializer);
                 } else {
-                    edits.writeNew(object, number, serializer);
+                    edits.write(object, number, serializer, isSaved && object == from);
                 }
             }
         } catch (Refusal e) {

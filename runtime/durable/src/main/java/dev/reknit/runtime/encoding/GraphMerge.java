@@ -1,13 +1,10 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.StoredGraph.Piece;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongConsumer;
 
 /**
@@ -108,7 +105,7 @@ public final class GraphMerge {
         output.begin(stored.slots().number(slot), stored.slots().classes[slot]);
         ByteInput in = stored.input(slot);
         if (changes) {
-            fold(slot, in, pieces, output.writer());
+            new KeyFold(stored).write(slot, output.writer());
         } else {
             output.writer().putBytes(in.bytes, in.at, in.left());
         }
@@ -126,70 +123,5 @@ public final class GraphMerge {
     private boolean hasChangesByKey(int slot) {
         List<Piece> pieces = stored.pieces(slot);
         return !pieces.isEmpty() && pieces.stream().anyMatch(each -> each.kind() == ClassTable.CHANGES);
-    }
-
-    /** Works changes into contents: what has not changed is copied, then comes what was added. */
-    private void fold(int slot, ByteInput in, List<Piece> pieces, StateWriter to) {
-        Descriptor type = stored.typeOf(slot).descriptor;
-        boolean entries = type.contents() == Contents.ENTRIES;
-        Map<ByteBuffer, Change> changes = changes(pieces, entries);
-        to.putInt((int) Math.min(Integer.MAX_VALUE, (long) in.signedInt() + changes.size()));
-        int fields = in.at;
-        for (Shape.Field each : type.fields().subList(1, type.fields().size())) {
-            stored.scan().skip(each.letter(), in, null);
-        }
-        to.putBytes(in.bytes, fields, in.at - fields);
-        copyUnchanged(in, changes, entries, to);
-        for (Piece each : pieces) {
-            if (each.kind() == ClassTable.MORE) {
-                copyUnchanged(stored.input(each), changes, entries, to);
-            }
-        }
-        for (Change each : changes.values()) {
-            if (each.there) {
-                to.between();
-                to.putBytes(each.bytes, each.from, each.to - each.from);
-            }
-        }
-    }
-
-    /** The last change for a key: whether it is there, and if so, the key and value. */
-    private record Change(boolean there, byte[] bytes, int from, int to) {}
-
-    private Map<ByteBuffer, Change> changes(List<Piece> pieces, boolean entries) {
-        Map<ByteBuffer, Change> changes = new LinkedHashMap<>();
-        for (Piece each : pieces) {
-            ByteInput in = stored.input(each);
-            while (each.kind() == ClassTable.CHANGES && !in.atEnd()) {
-                boolean there = in.bool();
-                int from = in.at;
-                ByteBuffer key = reference(in);
-                if (there && entries) {
-                    reference(in);
-                }
-                changes.put(key, new Change(there, in.bytes, from, in.at));
-            }
-        }
-        return changes;
-    }
-
-    private ByteBuffer reference(ByteInput in) {
-        int from = in.at;
-        stored.scan().skip('L', in, null);
-        return ByteBuffer.wrap(in.bytes, from, in.at - from);
-    }
-
-    private void copyUnchanged(ByteInput in, Map<ByteBuffer, Change> changes, boolean entries, StateWriter to) {
-        while (!in.atEnd()) {
-            int from = in.at;
-            ByteBuffer key = reference(in);
-            if (entries) {
-                reference(in);
-            }
-            if (!changes.containsKey(key)) {
-                to.between();
-                to.putBytes(in.bytes, from, in.at - from);
-            }
-        }
     }
 }

@@ -17,16 +17,26 @@ import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZonedDateTime;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys are equal to their map exactly if their bytes are. Only for those can a change of a map be written by its key and be found again by
- * bytes alone.
+ * Decides how the changed keys of maps and sets are collected and written.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class Keys {
+public final class Keys {
     private static final Set<Class<?>> VALUES = Set.of(
             String.class,
             Integer.class,
@@ -55,7 +65,9 @@ final class Keys {
     private static final ClassValue<Boolean> RECORDS = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return hasOwnEquals(type)
+            // Only a record of values is written in place; that also excludes one that refers to its own class.
+            return Serializers.of(type).descriptor().kind() == Kind.VALUE
+                    && hasOwnEquals(type)
                     && Stream.of(type.getRecordComponents())
                             .map(RecordComponent::getType)
                             .allMatch(each -> each.isPrimitive() || each.isEnum() || isEqualByBytes(each));
@@ -64,13 +76,61 @@ final class Keys {
 
     private Keys() {}
 
+    /** Stands for a key whose equals may have other bytes. */
+    private record Identity(@Nullable Object key) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Identity identity && identity.key == key;
+        }
+
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(key);
+        }
+    }
+
+    /** Returns whether a collection has keys, and an order that does not depend on its history; or is an array. */
+    public static boolean areSavedFor(Object collection) {
+        if (collection instanceof HashMap || collection instanceof HashSet) {
+            return !(collection instanceof LinkedHashMap || collection instanceof LinkedHashSet);
+        }
+        return collection instanceof ConcurrentHashMap
+                || collection instanceof TreeMap
+                || collection instanceof TreeSet
+                || collection instanceof EnumMap
+                || collection.getClass().isArray();
+    }
+
+    /** Returns an object for a set of changed keys: it equals that of another key only if the bytes are the same. */
+    public static @Nullable Object token(@Nullable Object key) {
+        return key instanceof Identity || areEqualByBytes(key, false) ? key : new Identity(key);
+    }
+
+    static @Nullable Object ofToken(@Nullable Object token) {
+        return token instanceof Identity identity ? identity.key : token;
+    }
+
+    /** Returns whether a collection takes another key for this one exactly if their bytes are the same. */
+    static boolean isFoundByBytes(Object collection, @Nullable Object key) {
+        if (collection instanceof TreeMap<?, ?> map) {
+            return map.comparator() == null && areEqualByBytes(key, true);
+        } else if (collection instanceof TreeSet<?> set) {
+            return set.comparator() == null && areEqualByBytes(key, true);
+        }
+        return areEqualByBytes(key, false);
+    }
+
+    static boolean haveSameBytes(@Nullable Object key, @Nullable Object other) {
+        return areEqualByBytes(key, false) && Objects.equals(key, other);
+    }
+
     /**
-     * Tells.
+     * Returns whether a key equals another exactly if their bytes are the same.
      *
      * @param sorted whether its order, not {@code equals}, says what is the same key
      */
-    static boolean areEqualByBytes(@Nullable Object key, boolean sorted) {
-        if (key == null || key instanceof Enum) {
+    private static boolean areEqualByBytes(@Nullable Object key, boolean sorted) {
+        if (key == null || key instanceof String || key instanceof Enum) {
             return true;
         }
         Class<?> type = key.getClass();

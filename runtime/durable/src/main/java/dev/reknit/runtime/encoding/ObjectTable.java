@@ -27,11 +27,14 @@ public final class ObjectTable extends Numbers {
     private static final int FEW = 64;
     private static final int LITTLE = 1 << 13;
 
+    /** In place of the fingerprint of an array of which single elements were written since. */
+    private static final long OUTDATED = -1;
+
     private final Marks marks;
     private final IdentityTable others = new IdentityTable();
     private final ClassTable classes = new ClassTable();
     private final TrialEncoding trial = new TrialEncoding(this);
-    private final EditHistories histories = new EditHistories(classes);
+    private final EditHistories histories = new EditHistories(this);
 
     /** The numbers of what is saved, or about to be. */
     private NumberSet saved = new NumberSet();
@@ -136,7 +139,8 @@ public final class ObjectTable extends Numbers {
 
         @Override
         protected boolean told(Marked collection, @Nullable Object key) {
-            return listener.written(collection, key);
+            // Only an undo log has the stored object of a removed key.
+            return Keys.isFoundByBytes(collection, key) && listener.written(collection, key);
         }
 
         @Override
@@ -311,7 +315,8 @@ public final class ObjectTable extends Numbers {
 
     /** Nothing counts as saved; all keep their numbers. */
     public void beginAnew() {
-        forgetEdits();
+        histories.beginAnew();
+        classesInLog = 0;
         saved = new NumberSet();
         prints = new Prints();
     }
@@ -342,7 +347,7 @@ public final class ObjectTable extends Numbers {
 
     /** Has each collection written whole when it changes next, because a checkpoint that was committed is void. */
     public void forgetEdits() {
-        histories.byNumber.clear();
+        histories.forgetAll();
         classesInLog = 0;
     }
 
@@ -406,6 +411,25 @@ public final class ObjectTable extends Numbers {
             Object object = others.at(i);
             if (object != null && !known.test(object) && isCompared(object) && !isAsBefore(i, object)) {
                 changed.accept(object);
+            }
+        }
+    }
+
+    /** Notes that elements of an array were written, without reading it. Returns false if the array is unknown. */
+    public boolean outdate(Object array) {
+        int place = others.places() == 0 ? -1 : others.place(array);
+        if (place >= 0) {
+            others.print(place, OUTDATED);
+        }
+        return place >= 0;
+    }
+
+    /** Passes on the {@linkplain #outdate outdated} arrays, whose other elements may have changed unnoticed. */
+    public void takeOutdated(Consumer<Object> to) {
+        for (int i = 0; i < others.places(); i++) {
+            Object array = others.print(i) == OUTDATED ? others.at(i) : null;
+            if (array != null && !isAsBefore(i, array)) {
+                to.accept(array);
             }
         }
     }

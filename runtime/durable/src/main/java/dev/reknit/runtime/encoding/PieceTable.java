@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The encoded body of a collection or array, its fields and then its elements, to which edits are applied. Needs no
  * application class. For one thread.
  *
- * <p>The elements are ranges of immutable blocks in a randomized search tree, so a splice takes expected logarithmic
+ * <p>The elements are ranges of blocks in a randomized search tree, so a splice takes expected logarithmic
  * time wherever it is. When the pieces take more memory than the body, they are copied into one block again, which is
  * amortized constant time for each byte of an edit.
  */
@@ -33,7 +33,7 @@ final class PieceTable {
     private @Nullable Piece root;
     private long editBytes;
 
-    /** Keeps the bytes of the body. */
+    /** Keeps the bytes of the body, and overwrites primitive elements in them. */
     PieceTable(byte[] body, Descriptor type, Scan scan) {
         this.body = body;
         this.type = type;
@@ -58,15 +58,19 @@ final class PieceTable {
      * @throws StateReadException if it does not fit; the table is unusable then
      */
     void apply(byte[] edit) {
-        ElementBlock unused = index();
+        ElementBlock all = index();
         ByteInput in = new ByteInput(edit, 0, edit.length);
         scan.fields(type, in, null);
         fields = Arrays.copyOf(edit, in.at);
         int size = in.count();
-        editBytes += edit.length;
+        if (!Arrays.equals(fields, 0, fields.length, body, 0, all.offset(0))) {
+            editBytes++;
+        }
         while (!in.atEnd()) {
-            splice(in);
-            editBytes += SPLICE_BYTES;
+            splice(in, all);
+        }
+        if (editBytes > 0) {
+            editBytes += edit.length;
         }
         if (size != size(root)) {
             throw in.damaged("an edit of a " + type.name() + " leaves " + size(root) + " elements, not " + size);
@@ -76,16 +80,29 @@ final class PieceTable {
         }
     }
 
-    private void splice(ByteInput in) {
+    private void splice(ByteInput in, ElementBlock all) {
         int index = in.count();
         int removed = in.count();
         if (removed > size(root) - index) {
             throw in.damaged("a splice of " + removed + " elements at index " + index + " of " + size(root));
         }
         int from = in.skip(in.count());
+        if (editBytes == 0 && all.width > 0 && in.at - from == removed * all.width) {
+            System.arraycopy(in.bytes, from, body, all.offset(index), in.at - from);
+            return;
+        }
+        editBytes += SPLICE_BYTES;
         ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), scan);
         Halves halves = split(root, index);
         root = join(join(halves.left, piece(added, 0, added.count)), split(halves.right, removed).right);
+    }
+
+    /** Returns the whole body. */
+    byte[] body() {
+        if (editBytes > 0) {
+            compact();
+        }
+        return body;
     }
 
     /** Returns all elements in one block, whose bytes are the whole body. */

@@ -28,6 +28,9 @@ final class RecordOutput {
 
     private int lengthAt;
 
+    /** The bytes of its body in earlier records. */
+    private long cutBytes;
+
     /** The parts of the current object's body that earlier records have, if it is being copied. */
     private final List<byte[]> copied = new ArrayList<>();
 
@@ -63,9 +66,15 @@ final class RecordOutput {
      */
     void begin(long itsNumber, int type) {
         number = itsNumber;
+        cutBytes = 0;
         rest = type == ClassTable.CHANGES ? type : ClassTable.MORE;
         to.references(0);
         lengthAt = to.putHead(itsNumber, type);
+    }
+
+    /** Returns the length of the current object's body, before {@link #end}. */
+    long bodyLength() {
+        return cutBytes + to.length() - lengthAt - 1;
     }
 
     void end() {
@@ -120,10 +129,12 @@ final class RecordOutput {
 
     private void cut() {
         copyPart();
+        long length = bodyLength();
         int references = to.references();
         to.putLengthAt(lengthAt);
         flush();
         begin(number, rest);
+        cutBytes = length;
         to.references(references);
     }
 

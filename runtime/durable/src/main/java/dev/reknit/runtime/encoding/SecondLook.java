@@ -106,6 +106,15 @@ public final class SecondLook {
     /** The same for an object of which edits were written. A recorder notices the writes of other threads by itself. */
     private long compareEdited(Object next, boolean passed) {
         byte[] body = edited.remove(next);
+        if (!passed
+                && next instanceof Saveable
+                && table.histories().get(table.number(next)) instanceof FieldHistory fields) {
+            // An audit compares the fields of an object that has a fingerprint; any other needs a current one.
+            if (!table.prints().has(fields.number) && table.trial().write(next)) {
+                table.looked(next);
+            }
+            return table.histories().matches(next, fields) ? 0 : -1;
+        }
         if (body == null || passed) {
             return 0;
         }

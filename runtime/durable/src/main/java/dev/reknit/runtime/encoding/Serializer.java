@@ -68,8 +68,8 @@ abstract class Serializer {
     /** Writes the fields and the contents. */
     abstract void write(Object object, StateWriter to);
 
-    /** Writes the fields of a collection or map without its contents. */
-    void writeFields(Object object, StateWriter to) {
+    /** Writes the fields of a collection or map of the given size, without its contents. */
+    void writeFields(Object object, int size, StateWriter to) {
         throw new AssertionError(descriptor.name() + " is no collection");
     }
 

@@ -3,11 +3,11 @@ package dev.reknit.runtime.encoding;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The records of a graph: where each object stands, and what classes there are. Nothing is made of them here. For one thread. */
@@ -21,6 +21,10 @@ final class StoredGraph {
     private final List<StoredClass> classes = new ArrayList<>();
     private final Map<Integer, List<Piece>> pieces = new HashMap<>();
     private final Map<Integer, EditedCollection> edited = new HashMap<>();
+    private final Map<Integer, EditedFields> editedFields = new HashMap<>();
+
+    /** The slots with {@link EditEntries#STORED_KEYS} since their records. */
+    private final BitSet byStoredKey = new BitSet();
 
     /** The slots whose edits are not worked into their records yet. That is done when they are first read. */
     private final BitSet unresolved = new BitSet();
@@ -99,17 +103,17 @@ final class StoredGraph {
             int length = in.count();
             int from = in.skip(length);
             int part = parts.size() - 1;
-            if (type == ClassTable.CHANGES
-                    && length > 0
-                    && (in.bytes[from] == EditEntries.EDITS || in.bytes[from] == EditEntries.REVISION)) {
+            if (type == ClassTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
                 edit(slot, new ByteInput(in.bytes, from, from + length));
             } else if (type < ClassTable.FIRST) {
                 pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
             } else {
                 stored(type);
                 outdate(slot);
-                if (slots.classes[slot] != 0 || unresolved.get(slot)) {
+                if (hasEdits && (slots.classes[slot] != 0 || unresolved.get(slot))) {
                     edited.remove(slot);
+                    editedFields.remove(slot);
+                    byStoredKey.clear(slot);
                     unresolved.clear(slot);
                 }
                 slots.record(slot, type, part, from, from + length);
@@ -119,40 +123,72 @@ final class StoredGraph {
 
     private void edit(int slot, ByteInput entry) {
         hasEdits = true;
-        outdated += entry.left();
-        edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
-                .read(entry, () -> takeBody(slot, entry));
         unresolved.set(slot);
+        switch (entry.bytes[entry.at]) {
+            case EditEntries.EDITS, EditEntries.REVISION -> {
+                outdated += entry.left();
+                edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
+                        .read(entry, () -> takeBody(slot, entry));
+            }
+            case EditEntries.STORED_KEYS -> {
+                byStoredKey.set(slot);
+                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                        .add(new Piece(ClassTable.CHANGES, parts.size() - 1, entry.at + 1, entry.end));
+            }
+            case EditEntries.FIELDS -> {
+                outdated += entry.left();
+                entry.at++;
+                editedFields.computeIfAbsent(slot, any -> new EditedFields()).read(entry);
+            }
+            default -> throw entry.damaged("changes of kind " + entry.bytes[entry.at] + "; allowed: 0 to 5");
+        }
     }
 
     /** Moves the record of a collection, with its further contents, into a piece table. */
     private PieceTable takeBody(int slot, ByteInput entry) {
-        List<Piece> all = new ArrayList<>(pieces.getOrDefault(slot, List.of()));
         if (slots.classes[slot] == 0
                 || stored(slots.classes[slot]).descriptor.contents() == Contents.NONE
-                || all.stream().anyMatch(each -> each.kind == ClassTable.CHANGES)) {
+                || bodyLength(slot) < 0) {
             throw entry.damaged("edits of object " + slots.number(slot) + ", but not the collection that they change");
         }
-        all.add(0, new Piece(ClassTable.MORE, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
-        ByteBuffer body = ByteBuffer.allocate(
-                all.stream().mapToInt(each -> each.to - each.from).sum());
-        all.forEach(each -> body.put(parts.get(each.part), each.from, each.to - each.from));
+        byte[] body = body(slot);
         outdate(slot);
         slots.ends[slot] = slots.starts[slot];
-        return new PieceTable(body.array(), stored(slots.classes[slot]).descriptor, scan);
+        return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
     }
 
-    /** Makes an edited collection look as if it had been written whole. Changes by key may follow its edits. */
+    /** Returns the length of the record of an object that was read, with its contents; -1 if changes by key follow. */
+    long bodyLength(int slot) {
+        long length = slots.ends[slot] - slots.starts[slot];
+        List<Piece> more = pieces.isEmpty() ? null : pieces.get(slot);
+        for (int i = 0; more != null && i < more.size(); i++) {
+            if (more.get(i).kind == ClassTable.CHANGES) {
+                return -1;
+            }
+            length += more.get(i).to - more.get(i).from;
+        }
+        return byStoredKey.get(slot) ? -1 : length;
+    }
+
+    /** Returns a copy of those bytes. */
+    byte[] body(int slot) {
+        ByteBuffer body = ByteBuffer.allocate(Math.toIntExact(bodyLength(slot)));
+        body.put(parts.get(slots.parts[slot]), slots.starts[slot], slots.ends[slot] - slots.starts[slot]);
+        pieces.getOrDefault(slot, List.of())
+                .forEach(each -> body.put(parts.get(each.part), each.from, each.to - each.from));
+        return body.array();
+    }
+
+    /** Makes an edited object look as if it had been written whole. Changes by key may follow its edits. */
     private void resolve(int slot) {
         if (!unresolved.get(slot)) {
             return;
         }
-        PieceTable contents = Objects.requireNonNull(edited.get(slot)).take();
+        EditedCollection collection = edited.get(slot);
+        PieceTable contents = collection == null ? null : collection.take();
         unresolved.clear(slot);
         if (contents != null) {
-            int part = parts.size();
-            parts.add(contents.flatten().bytes);
-            held += contents.length();
+            int part = addPart(contents.body());
             List<Integer> ends = contents.cuts();
             slots.record(slot, slots.classes[slot], part, 0, ends.get(0));
             for (int i = 1; i < ends.size(); i++) {
@@ -160,6 +196,46 @@ final class StoredGraph {
                         .add(i - 1, new Piece(ClassTable.MORE, part, ends.get(i - 1), ends.get(i)));
             }
         }
+        EditedFields fields = editedFields.remove(slot);
+        if (fields != null) {
+            Descriptor type = typeOf(slot).descriptor;
+            replace(slot, List.of(fields.applyTo(input(slot), type, scan)));
+        } else if (byStoredKey.get(slot)) {
+            foldKeys(slot);
+        }
+    }
+
+    private void foldKeys(int slot) {
+        Contents contents = typeOf(slot).descriptor.contents();
+        if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
+            throw damaged("changes by key of a " + typeOf(slot).descriptor.name());
+        }
+        List<byte[]> chunks = new ArrayList<>();
+        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
+        Runnable cut = () -> {
+            chunks.add(Arrays.copyOf(to.bytes(), to.length()));
+            to.cutTo(0);
+        };
+        to.cutAt(RecordOutput.LONG, cut);
+        new KeyFold(this).write(slot, to);
+        cut.run();
+        edited.remove(slot);
+        replace(slot, chunks);
+    }
+
+    private void replace(int slot, List<byte[]> chunks) {
+        outdate(slot);
+        slots.record(slot, slots.classes[slot], addPart(chunks.get(0)), 0, chunks.get(0).length);
+        for (byte[] each : chunks.subList(1, chunks.size())) {
+            pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                    .add(new Piece(ClassTable.MORE, addPart(each), 0, each.length));
+        }
+    }
+
+    private int addPart(byte[] bytes) {
+        parts.add(bytes);
+        held += bytes.length;
+        return parts.size() - 1;
     }
 
     boolean hasEdits() {
@@ -233,6 +309,8 @@ final class StoredGraph {
             slots.clear();
             pieces.clear();
             edited.clear();
+            editedFields.clear();
+            byStoredKey.clear();
             unresolved.clear();
         }
         size = bytes.length;

@@ -6,7 +6,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,14 +50,30 @@ final class TrialEncoding {
 
     /** Writes an object; false if it cannot be saved. */
     boolean write(Object object) {
+        return test(object, (it, writer) -> {
+            Serializers.of(it).write(it, writer);
+            return true;
+        });
+    }
+
+    /** Returns the result of a test that writes values; false if one cannot be saved. */
+    boolean test(Predicate<StateWriter> test) {
+        return test(test, Predicate::test);
+    }
+
+    /** Appends what was written to another writer. */
+    void copyTo(StateWriter other) {
+        other.putBytes(to.bytes(), 0, to.length());
+    }
+
+    private <T> boolean test(T subject, BiPredicate<T, StateWriter> test) {
         if (to.bytes().length > MOST_KEPT) {
             to = new StateWriter(classes, numbers);
         }
         to.cutTo(0);
         UndoLog paused = UndoLog.pause();
         try {
-            Serializers.of(object).write(object, to);
-            return true;
+            return test.test(subject, to);
         } catch (RuntimeException refused) {
             return false;
         } finally {

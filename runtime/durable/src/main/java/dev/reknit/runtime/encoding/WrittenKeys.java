@@ -1,15 +1,22 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.state.collections.StoredKey;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a checkpoint has written of some keys of a map, or elements of a set. Another thread that changes the collection in the same moment may hide any key
- * while it moves the entries, so all are looked at once more, as {@link SecondLook} does with whole objects. For whoever has the graph's lock.
+ * Some keys of a map, or elements of a set, as an encoding writes them. Guarded by the graph's lock.
+ *
+ * <p>Where equal keys may have different bytes, the entry names the key objects that the collection holds, and removes
+ * each other one that was logged. The undo log has the stored object of every key that a call removes.
+ *
+ * <p>Another thread that changes the collection at the same time may hide any key while it moves the entries. So all
+ * are looked up once more, as {@link SecondLook} does with whole objects.
  */
 final class WrittenKeys {
     private static final Object ABSENT = new Object();
@@ -17,28 +24,46 @@ final class WrittenKeys {
     private final Object collection;
     private final @Nullable Object[] keys;
 
-    /** What there was for each. */
+    /** The value of each key. */
     private final @Nullable Object[] found;
 
-    private WrittenKeys(Object collection, @Nullable Object[] keys) {
+    /** The collection's own object for each key; {@link #keys} itself if that has the same bytes. */
+    private final @Nullable Object[] stored;
+
+    private WrittenKeys(Object collection, @Nullable Object[] keys, boolean byBytes) {
         this.collection = collection;
         this.keys = keys;
         this.found = new @Nullable Object[keys.length];
+        this.stored = byBytes ? keys : keys.clone();
         for (int i = 0; i < found.length; i++) {
             found[i] = find(keys[i]);
+            if (!byBytes && found[i] != ABSENT) {
+                stored[i] = StoredKey.in(collection, keys[i]);
+            }
         }
     }
 
-    /** Looks what there is for some keys; null if equal keys may have different bytes. */
-    static @Nullable WrittenKeys of(Object collection, Collection<?> keys) {
-        boolean sorted = collection instanceof SortedMap || collection instanceof SortedSet;
-        @Nullable Object[] all = keys.toArray();
-        for (Object each : all) {
-            if (!Keys.areEqualByBytes(each, sorted)) {
-                return null;
-            }
+    /**
+     * Looks up some keys; returns null if the collection cannot be written by these.
+     *
+     * @param tokens from {@link Keys#token}
+     * @param allowsStoredKeys whether the readers know {@link EditEntries#STORED_KEYS}
+     */
+    static @Nullable WrittenKeys of(Object collection, Collection<?> tokens, boolean allowsStoredKeys) {
+        @Nullable Object[] all = tokens.toArray();
+        boolean byBytes = true;
+        for (int i = 0; i < all.length; i++) {
+            all[i] = Keys.ofToken(all[i]);
+            byBytes &= Keys.isFoundByBytes(collection, all[i]);
         }
-        return new WrittenKeys(collection, all);
+        if (!byBytes && !(allowsStoredKeys && StoredKey.isLogged(collection))) {
+            return null;
+        }
+        try {
+            return new WrittenKeys(collection, all, byBytes);
+        } catch (RuntimeException rejectedKey) {
+            return null;
+        }
     }
 
     private @Nullable Object find(@Nullable Object key) {
@@ -49,31 +74,57 @@ final class WrittenKeys {
         return ((Collection<?>) collection).contains(key) ? null : ABSENT;
     }
 
-    /** What was removed first: a map that is never larger than it was has the same order again. */
-    void write(StateWriter to) {
-        write(to, false);
-        write(to, true);
-    }
-
-    private void write(StateWriter to, boolean there) {
+    /** Writes the removals first: a map that is never larger than it was has the same order again. */
+    void write(StateWriter to, TrialEncoding trial) {
+        if (stored != keys) {
+            to.putByte(EditEntries.STORED_KEYS);
+        }
         for (int i = 0; i < keys.length; i++) {
-            if (there == (found[i] != ABSENT)) {
+            if (found[i] == ABSENT || (stored[i] != keys[i] && !Keys.haveSameBytes(keys[i], stored[i]))) {
+                writeRemoval(keys[i], to, trial);
+            }
+        }
+        Set<@Nullable Object> put =
+                stored == keys || keys.length == 1 ? null : Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int i = 0; i < keys.length; i++) {
+            if (found[i] != ABSENT && (put == null || put.add(stored[i]))) {
                 to.between();
-                to.putBoolean(there);
-                to.putReference(keys[i]);
-                if (there && collection instanceof Map) {
+                to.putBoolean(true);
+                to.putReference(stored[i]);
+                if (collection instanceof Map) {
                     to.putReference(found[i]);
                 }
             }
         }
     }
 
-    /** Names each key for which there is something else now. */
+    /** Saves no object for a removal. No reader has a key that cannot be saved, or has no number. */
+    private static void writeRemoval(@Nullable Object key, StateWriter to, TrialEncoding trial) {
+        boolean mayBeSaved = trial.test(scratch -> {
+            scratch.putReference(key);
+            return scratch.bytes()[0] != Tag.OBJECT || scratch.bytes()[1] != 0;
+        });
+        if (mayBeSaved) {
+            to.between();
+            to.putBoolean(false);
+            trial.copyTo(to);
+        }
+    }
+
+    /** Passes on each key that has another value now. */
     void compare(BiConsumer<Object, @Nullable Object> changed) {
         for (int i = 0; i < keys.length; i++) {
-            if (find(keys[i]) != found[i]) {
-                changed.accept(collection, keys[i]);
+            if (isChanged(i)) {
+                changed.accept(collection, stored[i]);
             }
+        }
+    }
+
+    private boolean isChanged(int index) {
+        try {
+            return find(stored[index]) != found[index];
+        } catch (RuntimeException rejectedKey) {
+            return found[index] != ABSENT;
         }
     }
 }

@@ -58,7 +58,7 @@ class EditsTest {
     private byte[] commit(Object root) {
         encode(root).logged();
         List<byte[]> records = chain.get(chain.size() - 1).records;
-        return records.get(records.size() - 1);
+        return records.isEmpty() ? new byte[0] : records.get(records.size() - 1);
     }
 
     private Object read() {

@@ -18,6 +18,11 @@ public interface ChangedObjects {
     /** What a map has for a key, or whether a set has an element, may have changed. */
     void changed(Object collection, @Nullable Object key);
 
+    /** One element of an array may have changed. */
+    default void changedElement(Object array, int index) {
+        changed(array);
+    }
+
     /** An object was copied, since it may be changed without a word; whether it was, is to be found out by comparing. */
     default void copied(Object object) {
         changed(object);

@@ -124,7 +124,9 @@ final class LoggedEntries {
             long start = numbers[endOfNumbers - 1];
             Undo how = (Undo) Objects.requireNonNull(references[end - 1]);
             int first = (int) (start >>> 32);
-            if (how.isAboutState) {
+            if (how == ArrayLog.ELEMENT) {
+                to.changedElement(Objects.requireNonNull(references[end - 2]), (int) numbers[endOfNumbers - 2]);
+            } else if (how.isAboutState) {
                 tell(how, first, end - 1, to);
             }
             end = first;

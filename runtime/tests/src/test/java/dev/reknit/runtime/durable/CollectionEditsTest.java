@@ -59,7 +59,7 @@ class CollectionEditsTest {
             Crate crate = new Crate();
             Shelf other = new Shelf("other");
             if (steps.isEmpty()) {
-                crate.fill(kind, 300);
+                crate.fill(kind, random.nextInt(4) == 0 ? 20 : 300);
             }
             for (int i = 0; i < (HISTORIES > 1 ? 20 : 8); i++) {
                 Consumer<Object> change = changes(kind, random.nextLong());
@@ -68,6 +68,15 @@ class CollectionEditsTest {
                 prepare(step, crate, other, store, change);
                 commit(crate, kind, random);
                 assertThat(recovered(disk.files())).isEqualTo(crate.toString());
+            }
+            if (disk.files().keySet().stream()
+                            .filter(each -> each.endsWith(".snapshot"))
+                            .count()
+                    > 1) {
+                assertThat(recovered(withoutNewestCheckpoint())).isEqualTo(crate.toString());
+            }
+            if (random.nextBoolean()) {
+                Checkpoints.checkpoint(crate);
             }
         } finally {
             world.crash(disk, 0);
@@ -170,8 +179,6 @@ class CollectionEditsTest {
         try (World world = new World(store)) {
             Crate crate = new Crate();
             crate.fill(kind, size);
-            Checkpoints.checkpoint(crate);
-            crate.putAndCount(size + 3); // The first change after a full checkpoint is written whole.
             Checkpoints.checkpoint(crate);
             long asValues = store.objectBytesOf(() -> crate.putAndCount(size + 2));
             long atomic = store.objectBytesOf(() -> crate.atomically(all -> kind.put(all, size + 1)));

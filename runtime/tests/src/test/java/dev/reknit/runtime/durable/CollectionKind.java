@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import java.lang.reflect.Array;
+import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.Vector;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -49,13 +51,19 @@ enum CollectionKind {
     LINKED_SET(size -> new LinkedHashSet<>()),
     LINKED_MAP(size -> new LinkedHashMap<>()),
     ACCESS_ORDERED_MAP(size -> new LinkedHashMap<>(16, 0.75f, true)),
-    SET_WITH_COMPARATOR(size -> new TreeSet<>(String.CASE_INSENSITIVE_ORDER)),
+    SET_WITH_COMPARATOR(
+            size -> new TreeSet<>(String.CASE_INSENSITIVE_ORDER), n -> (n % 2 == 0 ? "item " : "ITEM ") + n / 2),
     MAP_WITH_COMPARATOR(size -> new TreeMap<>(Collections.reverseOrder())),
     SKIP_LIST_MAP(size -> new ConcurrentSkipListMap<>()),
     HASH_MAP(size -> new HashMap<>()),
     HASH_SET_OF_OBJECTS(size -> new HashSet<>(), Id::new),
     HASH_MAP_OF_OBJECTS(size -> new HashMap<>(), Id::new),
     HASH_MAP_OF_MIXED_KEYS(size -> new HashMap<>(), n -> n % 5 == 0 ? new Id(n) : "key " + n),
+    HASH_MAP_OF_RECORDS(size -> new HashMap<>(), n -> new Seat("row", n)),
+    HASH_CONCURRENT_MAP_OF_OBJECTS(size -> new ConcurrentHashMap<>(), Id::new),
+    TREE_MAP_OF_RECORDS(size -> new TreeMap<>(), n -> new Seat("row " + n, n / 2)),
+    TREE_SET_OF_DECIMALS(size -> new TreeSet<>(), n -> BigDecimal.valueOf(n / 2).setScale(n % 2)),
+    LINKED_SET_OF_OBJECTS(size -> new LinkedHashSet<>(), Box::new),
     LONG_ARRAY(size -> new long[size]),
     BYTE_ARRAY(size -> new byte[Math.max(size, 4_000)]),
     OBJECT_ARRAY(size -> new Object[size]),
@@ -85,6 +93,14 @@ enum CollectionKind {
         @Override
         public String toString() {
             return "id " + number;
+        }
+    }
+
+    /** A key whose order ignores a component. */
+    record Seat(String row, int number) implements Comparable<Seat> {
+        @Override
+        public int compareTo(Seat other) {
+            return Integer.compare(number, other.number);
         }
     }
 
@@ -123,6 +139,20 @@ enum CollectionKind {
         } else {
             ((BitSet) all).flip(n * 37);
         }
+    }
+
+    /** Adds or replaces one element, and removes another: the first of a queue, or else by key or from the end. */
+    void exchange(Object all, int n) {
+        if (all instanceof Queue<?> queue) {
+            queue.poll();
+        } else if (all instanceof List<?> list) {
+            list.remove(list.size() - 1);
+        } else if (all instanceof Map<?, ?> map) {
+            map.remove(element.apply(n + 7));
+        } else if (all instanceof Collection<?> set) {
+            set.remove(element.apply(n + 7));
+        }
+        put(all, n);
     }
 
     /** Makes a few random changes. */

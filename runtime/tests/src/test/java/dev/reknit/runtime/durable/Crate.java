@@ -19,6 +19,8 @@ final class Crate {
     @Nullable
     Map<CollectionKind.Id, Box> elementTypes;
 
+    CollectionKind.@Nullable Seat keyType;
+
     @Atomic
     void fill(CollectionKind with, int size) {
         kind = with;
@@ -46,6 +48,14 @@ final class Crate {
     void putAndCount(int n) {
         calls.incrementAndGet();
         kind.put(contents, n);
+    }
+
+    @Journaled
+    void exchange(int n, boolean fails) {
+        kind.exchange(contents, n);
+        if (fails) {
+            throw new IllegalStateException("roll back");
+        }
     }
 
     Object contents() {

@@ -14,6 +14,9 @@ final class Link<K, V> implements Map.Entry<K, V>, TrackedCollection {
     transient @Nullable Link<K, V> before;
     transient @Nullable Link<K, V> after;
 
+    /** Its place in the {@link LinkIndex}, if there is one. */
+    transient int slot;
+
     Link(LinkedHashTable<K, V> chain, K key, V value) {
         this.chain = chain;
         this.key = key;

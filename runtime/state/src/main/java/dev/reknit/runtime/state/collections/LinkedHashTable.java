@@ -6,6 +6,7 @@ import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** How often the order or the number of entries was changed. */
     private int changes;
+
+    /** Built when the recorder first needs the index of an entry in the middle. */
+    private @Nullable LinkIndex index;
 
     /**
      * Creates an empty chain.
@@ -123,7 +127,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Reports the new value of an entry, which may have been removed. */
     void valueChanged(Link<K, V> link) {
-        splicedAtEnd(link == head, link == tail, 1, 1);
+        report(link, link, 1, 1);
     }
 
     /** Moves an entry before another one, or to the end if that is null. */
@@ -220,7 +224,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
             link(present, next);
             changes++;
         }
-        changedAnywhere();
+        valueChanged(present);
     }
 
     /** Takes out a key, if it is there. */
@@ -262,7 +266,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         } else {
             successor.before = link;
         }
-        splicedAtEnd(before == null, successor == null, 0, 1);
+        report(link, link, 0, 1);
     }
 
     private void unlink(Link<K, V> link) {
@@ -284,7 +288,81 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         link.before = null;
         link.after = null;
-        splicedAtEnd(before == null, after == null, 1, 0);
+        report(link, after, 1, 0);
+    }
+
+    // ---- the recorder
+
+    /** Reports the change of an entry, at whose index is {@code there} now; null if that is the end. */
+    private void report(Link<K, V> link, @Nullable Link<K, V> there, int removed, int added) {
+        SpliceRecorder to = recorder;
+        if (to == null) {
+            return;
+        }
+        int at = -1;
+        try {
+            if (to.accepts() && updateIndex(link, added - removed)) {
+                at = indexOf(there, to.size() + added - removed);
+            }
+        } catch (RuntimeException | VirtualMachineError unindexed) {
+            // There is no memory for the index, or another thread interferes. The store compares the entries.
+        }
+        if (at < 0) {
+            changedAnywhere();
+        } else {
+            to.record(at, removed, added);
+        }
+    }
+
+    private boolean updateIndex(Link<K, V> link, int growth) {
+        LinkIndex known = index;
+        if (known == null || growth == 0 || (growth > 0 ? known.add(link) : known.remove(link))) {
+            return true;
+        }
+        index = null;
+        return link == head || link == tail;
+    }
+
+    private int indexOf(@Nullable Link<K, V> link, int size) {
+        if (link == null) {
+            return size;
+        }
+        return link == head ? 0 : link == tail ? size - 1 : index().indexOf(link);
+    }
+
+    private LinkIndex index() {
+        LinkIndex known = index;
+        if (known == null) {
+            known = new LinkIndex(head, size());
+            index = known;
+        }
+        return known;
+    }
+
+    @Override
+    void recorderEnded() {
+        index = null;
+    }
+
+    /** Passes on a range of the keys, each followed by its value if asked. For the recorder. */
+    void read(int from, int count, boolean withValues, Consumer<@Nullable Object> to) {
+        Link<?, ?> next = from == 0 ? head : from + count == size() ? fromTail(count) : index().get(from);
+        for (int i = 0; i < count; i++) {
+            Link<?, ?> link = Objects.requireNonNull(next);
+            to.accept(link.key);
+            if (withValues) {
+                to.accept(link.value);
+            }
+            next = link.after;
+        }
+    }
+
+    private @Nullable Link<K, V> fromTail(int count) {
+        Link<K, V> link = tail;
+        for (int i = 1; i < count && link != null; i++) {
+            link = link.before;
+        }
+        return link;
     }
 
     private final class Links<T extends @Nullable Object> implements Iterator<T> {

@@ -174,8 +174,10 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         @SuppressWarnings({"unchecked", "NullAway"}) // What was there may be put there.
         protected void undo(UndoLog log) {
             Object item = log.takeReference();
-            ((Node<@Nullable Object>) Objects.requireNonNull(log.takeReference())).item = item;
-            ((LinkedNodes<?>) Objects.requireNonNull(log.takeReference())).changedAnywhere();
+            Node<@Nullable Object> node = (Node<@Nullable Object>) Objects.requireNonNull(log.takeReference());
+            node.item = item;
+            LinkedNodes<?> nodes = (LinkedNodes<?>) Objects.requireNonNull(log.takeReference());
+            nodes.splicedAtEnd(node.previous == nodes.end, node.next == nodes.end, 1, 1);
         }
 
         @Override
@@ -199,8 +201,13 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
             Node<Object> first = (Node<Object>) log.takeReference();
             Node<Object> left = (Node<Object>) Objects.requireNonNull(log.takeReference());
             LinkedNodes<Object> nodes = (LinkedNodes<Object>) Objects.requireNonNull(log.takeReference());
+            int grown = size - nodes.size;
             nodes.put(left, first, last, right, size);
-            nodes.changedAnywhere();
+            if (first == last) {
+                nodes.splicedAtEnd(left == nodes.end, right == nodes.end, Math.max(0, -grown), Math.max(0, grown));
+            } else {
+                nodes.changedAnywhere(); // A comparison finds that the restored elements need not be written.
+            }
         }
 
         @Override

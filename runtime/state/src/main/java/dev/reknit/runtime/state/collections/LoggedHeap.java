@@ -259,8 +259,13 @@ final class LoggedHeap<E> extends SpliceSource {
     private void undoPlace(int index, @Nullable Object element, int oldSize) {
         changes++;
         array[index] = element;
+        int kept = Math.min(size, oldSize);
+        int removed = size - kept;
         size = oldSize;
-        changedAnywhere();
+        spliced(kept, removed, oldSize - kept);
+        if (index < kept) {
+            spliced(index, 1, 1);
+        }
     }
 
     private void undoAll(@Nullable Object[] all) {

@@ -1,14 +1,13 @@
 package dev.reknit.runtime.state.collections;
 
-import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /** That elements were added at the end of a queue. */
 final class Offered extends Change {
-    private final ConcurrentLinkedDeque<?> queue;
+    private final ConcurrentNodes<?> queue;
     private final Object[] added;
 
-    Offered(ConcurrentLinkedDeque<?> queue, Object[] added) {
+    Offered(ConcurrentNodes<?> queue, Object[] added) {
         this.queue = queue;
         this.added = added;
     }
@@ -16,7 +15,7 @@ final class Offered extends Change {
     @Override
     void takeBack() {
         for (int i = added.length - 1; i >= 0; i--) {
-            queue.removeLastOccurrence(new Same(added[i], 0));
+            queue.removeLast(added[i]);
         }
     }
 
@@ -29,6 +28,11 @@ final class Offered extends Change {
         Same(Object object, int from) {
             this.object = object;
             this.from = from;
+        }
+
+        /** Returns how many elements came before the one that was found. */
+        int passed() {
+            return asked - 1;
         }
 
         @Override

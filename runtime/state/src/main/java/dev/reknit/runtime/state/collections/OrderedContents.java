@@ -60,6 +60,10 @@ abstract class OrderedContents<K> extends SpliceSource {
         reaching = true;
     }
 
+    final boolean isUnstable() {
+        return unstable;
+    }
+
     /** Before a key is put in that may not be there. */
     final void admit(K key, @Nullable UndoLog log) {
         UndoLog.given(key);

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpliceRecorder {
     /** Bounds the cost of a change, which is linear in the number of ranges. */
-    private static final int MAX_RANGES = 128;
-
-    /** A smaller collection is cheap to compare. */
-    private static final int MIN_SIZE = 32;
+    private static final int MAX_RANGES = 512;
 
     private static final int INDEX = 0;
     private static final int REMOVED = 1;
@@ -47,26 +45,24 @@ public final class SpliceRecorder {
     /** Stays set if an error interrupts an update. */
     private boolean updating;
 
-    /** Receives splices in ascending order. */
-    @FunctionalInterface
-    public interface Splices {
-        /** Takes a splice whose index is that of the added elements in the collection as it is now. */
-        void splice(int index, int removed, int added);
-    }
-
-    private SpliceRecorder(InstanceLock lock, int size) {
+    private SpliceRecorder(InstanceLock lock) {
         this.lock = new WeakReference<>(lock);
-        this.size = size;
     }
 
-    /** Starts to record a collection in place of any earlier recorder; null if it is small or reports no indexes. */
-    public static @Nullable SpliceRecorder attach(Object collection, InstanceLock lock) {
+    /**
+     * Starts to record a collection in place of any earlier recorder.
+     *
+     * @return null if it has fewer than {@code minSize} elements, or reports no indexes
+     */
+    public static @Nullable SpliceRecorder attach(Object collection, int minSize, InstanceLock lock) {
         SpliceSource source = source(collection);
-        if (source == null || sizeOf(collection) < MIN_SIZE) {
+        if (source == null || (minSize > 0 && sizeOf(collection) < minSize)) {
             return null;
         }
-        SpliceRecorder recorder = new SpliceRecorder(lock, sizeOf(collection));
+        SpliceRecorder recorder = new SpliceRecorder(lock);
         source.recorder = recorder;
+        source.recorderEnded();
+        recorder.size = sizeOf(collection); // Last, so that a concurrent change invalidates this recorder.
         return recorder;
     }
 
@@ -89,28 +85,46 @@ public final class SpliceRecorder {
             return queue.heap();
         } else if (collection instanceof TrackedLinkedHashMap<?, ?> map) {
             return map.chain;
+        } else if (collection instanceof TrackedBitSet bits) {
+            return bits.splices();
+        } else if (collection instanceof TrackedConcurrentLinkedQueue<?> queue) {
+            return queue.nodes();
         }
         return collection instanceof TrackedLinkedHashSet<?> set ? set.chain : null;
     }
 
     private static int sizeOf(Object collection) {
+        if (collection instanceof TrackedBitSet bits) {
+            return bits.wordCount();
+        }
         return collection instanceof Map<?, ?> map ? map.size() : ((Collection<?>) collection).size();
     }
 
     /** Returns whether it has recorded every change of the collection, under the given lock. */
     public boolean isComplete(Object collection, InstanceLock held) {
         SpliceSource source = source(collection);
-        return !invalid
+        return source != null
+                && !source.isChanging() // Read first: a change that has ended by then has reported.
+                && !invalid
                 && !updating
                 && lock.refersTo(held)
-                && source != null
                 && source.recorder == this
-                && size == sizeOf(collection);
+                && (source instanceof ConcurrentNodes || size == sizeOf(collection)); // Counting nodes is linear.
     }
 
-    /** Returns whether there is no splice. */
-    public boolean isEmpty() {
-        return end == 0;
+    /** Returns the number of splices, which are in ascending order. */
+    public int splices() {
+        return end / WIDTH;
+    }
+
+    /** Returns the index of a splice in the collection as it is now. */
+    public int index(int splice) {
+        return ranges[splice * WIDTH + INDEX];
+    }
+
+    /** Returns how many elements a splice has removed. */
+    public int removed(int splice) {
+        return ranges[splice * WIDTH + REMOVED];
     }
 
     /** Returns the size of the collection after the recorded changes. */
@@ -118,16 +132,18 @@ public final class SpliceRecorder {
         return size;
     }
 
-    /** Passes on the splices since the last call, and forgets them. */
-    public void drain(Splices to) {
-        for (int at = 0; at < end; at += WIDTH) {
-            to.splice(ranges[at + INDEX], ranges[at + REMOVED], ranges[at + ADDED]);
-        }
+    /** Forgets the splices. */
+    public void clear() {
         end = 0;
     }
 
-    /** Passes on a range of a recorded collection: its elements, or the key and the value of each entry. */
-    public static void read(Object collection, int index, int count, Consumer<@Nullable Object> to) {
+    /** Passes on the elements that a splice has added: of a map each key and value, of a bit set its words. */
+    public void read(Object collection, int splice, Consumer<@Nullable Object> to, LongConsumer words) {
+        int index = index(splice);
+        int count = ranges[splice * WIDTH + ADDED];
+        if (count == 0) {
+            return;
+        }
         if (collection instanceof TrackedArrayList<?> list) {
             for (int i = 0; i < count; i++) {
                 to.accept(list.get(index + i));
@@ -136,22 +152,27 @@ public final class SpliceRecorder {
             for (int i = 0; i < count; i++) {
                 to.accept(queue.heap().get(index + i));
             }
-        } else if (count > 0) {
-            for (Object each : fromNearerEnd(collection, index, count)) {
-                if (collection instanceof Map && each instanceof Link<?, ?> entry) {
-                    to.accept(entry.key);
-                    to.accept(entry.value);
-                } else {
-                    to.accept(each);
-                }
+        } else if (collection instanceof TrackedBitSet bits) {
+            for (int i = 0; i < count; i++) {
+                words.accept(bits.word(index + i));
             }
+        } else if (source(collection) instanceof LinkedHashTable<?, ?> chain) {
+            chain.read(index, count, collection instanceof Map, to);
+        } else if (collection instanceof TrackedConcurrentLinkedQueue<?> queue) {
+            readFromNearerEnd(queue.nodes().deque, index, count, to);
+        } else {
+            readFromNearerEnd((Deque<?>) collection, index, count, to);
         }
     }
 
-    private static @Nullable Object[] fromNearerEnd(Object collection, int index, int count) {
-        int behind = sizeOf(collection) - index - count;
+    private void readFromNearerEnd(Deque<?> deque, int index, int count, Consumer<@Nullable Object> to) {
+        int behind = size - index - count;
+        if (count == 1 && behind == 0) {
+            to.accept(deque.getLast());
+            return;
+        }
         boolean backwards = behind < index;
-        Iterator<?> all = iterator(collection, backwards);
+        Iterator<?> all = backwards ? deque.descendingIterator() : deque.iterator();
         for (int i = Math.min(index, behind); i > 0; i--) {
             all.next();
         }
@@ -159,17 +180,15 @@ public final class SpliceRecorder {
         for (int i = 0; i < count; i++) {
             range[backwards ? count - 1 - i : i] = all.next();
         }
-        return range;
+        for (Object each : range) {
+            to.accept(each);
+        }
     }
 
-    private static Iterator<?> iterator(Object collection, boolean backwards) {
-        if (collection instanceof TrackedLinkedHashMap<?, ?> map) {
-            return map.chain.iterator(link -> link, backwards);
-        } else if (collection instanceof TrackedLinkedHashSet<?> set) {
-            return set.chain.iterator(link -> link.key, backwards);
-        }
-        Deque<?> deque = (Deque<?>) collection;
-        return backwards ? deque.descendingIterator() : deque.iterator();
+    /** Returns whether this thread can record a change. */
+    boolean accepts() {
+        InstanceLock owner = invalid ? null : lock.get();
+        return owner != null && owner.isHeldByCurrentThread() && !updating;
     }
 
     void invalidate() {
@@ -179,13 +198,8 @@ public final class SpliceRecorder {
     }
 
     void record(int index, int removed, int added) {
-        if (invalid) {
-            return;
-        }
-        InstanceLock owner = lock.get();
-        boolean locked = owner != null && owner.isHeldByCurrentThread();
-        if (!locked || updating || index < 0 || removed > size - index || end == MAX_RANGES * WIDTH) {
-            invalid = true;
+        if (!accepts() || index < 0 || removed > size - index || end == MAX_RANGES * WIDTH) {
+            invalidate();
             return;
         }
         updating = true;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The part of a collection that reports to its {@link SpliceRecorder}. Every change is reported after it was made,
  * in a scope or not, and so is its rollback.
  */
-abstract class SpliceSource {
+class SpliceSource {
     /** Null unless a store has saved the collection. */
     volatile @Nullable SpliceRecorder recorder;
 
@@ -36,6 +36,15 @@ abstract class SpliceSource {
         SpliceRecorder to = recorder;
         if (to != null) {
             to.invalidate();
+            recorderEnded();
         }
+    }
+
+    /** Releases whatever was kept for a recorder that is replaced or invalid. */
+    void recorderEnded() {}
+
+    /** Returns whether a change may have been made that is not reported yet. */
+    boolean isChanging() {
+        return false;
     }
 }

@@ -1,18 +1,55 @@
 package dev.reknit.runtime.state.collections;
 
+import java.util.Collection;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks a hash table for the key object that it has: equal to a given key and of the same hash, it
  * remembers what it was compared with. A lookup costs what one by the key does, but in a bin of
  * many keys with one hash, which is searched without help of their order.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class StoredKey {
+public final class StoredKey {
     private final Object key;
     private @Nullable Object found;
 
     StoredKey(Object key) {
         this.key = key;
+    }
+
+    /** Returns the key object that a sorted or hashed map or set holds for a key that it contains. */
+    @SuppressWarnings({"unchecked", "NullAway"}) // The collection has compared that key already.
+    public static @Nullable Object in(Object collection, @Nullable Object key) {
+        if (collection instanceof NavigableMap<?, ?> map) {
+            return ((NavigableMap<Object, ?>) map).floorKey(key);
+        } else if (collection instanceof NavigableSet<?> set) {
+            return ((NavigableSet<Object>) set).floor(key);
+        } else if (key == null) {
+            return null;
+        }
+        StoredKey probe = new StoredKey(key);
+        boolean found = collection instanceof Map<?, ?> map
+                ? map.containsKey(probe)
+                : ((Collection<?>) collection).contains(probe);
+        return found ? probe.found : key;
+    }
+
+    /** Returns whether a collection logs each key that a call changes, so that a store can save it by key. */
+    public static boolean isLogged(Object collection) {
+        if (collection instanceof TrackedHashMap<?, ?> map) {
+            return !map.table().isUnstable();
+        } else if (collection instanceof TrackedHashSet<?> set) {
+            return !set.table().isUnstable();
+        } else if (collection instanceof TrackedTreeMap<?, ?> map) {
+            return !map.contents.isUnstable();
+        } else if (collection instanceof TrackedTreeSet<?> set) {
+            return !set.contents.isUnstable();
+        }
+        return collection instanceof TrackedConcurrentHashMap || collection instanceof TrackedEnumMap;
     }
 
     /** The key that it was found equal to; null before. */

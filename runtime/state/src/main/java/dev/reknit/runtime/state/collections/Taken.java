@@ -1,18 +1,17 @@
 package dev.reknit.runtime.state.collections;
 
 import java.util.ArrayDeque;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
 /** That an element was taken out of a queue, from behind some others. */
 final class Taken extends Change {
-    private final ConcurrentLinkedDeque<Object> queue;
+    private final ConcurrentNodes<Object> queue;
     private @Nullable Object element;
     private int place;
 
     @SuppressWarnings("unchecked")
-    Taken(ConcurrentLinkedDeque<?> queue) {
-        this.queue = (ConcurrentLinkedDeque<Object>) queue;
+    Taken(ConcurrentNodes<?> queue) {
+        this.queue = (ConcurrentNodes<Object>) queue;
     }
 
     /** It was the first. */
@@ -25,16 +24,14 @@ final class Taken extends Change {
     boolean take(Object seen, int behind) {
         element = seen;
         place = behind;
-        done = queue.removeFirstOccurrence(new Offered.Same(seen, behind))
-                || queue.removeFirstOccurrence(new Offered.Same(seen, 0));
-        return done;
+        return queue.removeFirst(seen, behind, this) || queue.removeFirst(seen, 0, this);
     }
 
     @Override
     void takeBack() {
         ArrayDeque<Object> before = new ArrayDeque<>(place);
         for (int i = 0; i < place; i++) {
-            Object each = queue.pollFirst();
+            Object each = queue.poll(null);
             if (each != null) {
                 before.addFirst(each);
             }
@@ -42,6 +39,6 @@ final class Taken extends Change {
         if (element != null) {
             before.addFirst(element);
         }
-        before.forEach(queue::addFirst);
+        before.forEach(each -> queue.add(each, true, null));
     }
 }

@@ -403,18 +403,17 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
         if (now != before.length) {
             super.removeRange(from, from + now);
             super.addAll(from, new HandedArray<E>(before));
-            if (before.length == 0 && now > 0) {
-                elements.spliced(from, now, 0);
-            } else {
-                elements.changedAnywhere(); // A comparison finds that the restored elements need not be written.
+        } else {
+            for (int i = 0; i < now; i++) {
+                @SuppressWarnings("unchecked")
+                E old = (E) before[i];
+                super.set(from + i, old);
             }
-            return;
         }
-        for (int i = 0; i < now; i++) {
-            @SuppressWarnings("unchecked")
-            E old = (E) before[i];
-            super.set(from + i, old);
+        if (before.length <= size / 16) {
+            elements.spliced(from, now, before.length);
+        } else {
+            elements.changedAnywhere(); // A comparison finds that the restored elements need not be written.
         }
-        elements.changedAnywhere();
     }
 }

@@ -33,6 +33,8 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     private static final Undo RANGE = new RangeUndo();
     private static final Undo ALL = new AllUndo();
 
+    private transient SpliceSource splices = new SpliceSource();
+
     /** Creates an empty set. */
     public TrackedBitSet() {}
 
@@ -45,21 +47,21 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     public void set(int bitIndex) {
         UndoLog log = save(bitIndex);
         super.set(bitIndex);
-        told(log);
+        told(log, bitIndex, bitIndex);
     }
 
     @Override
     public void clear(int bitIndex) {
         UndoLog log = save(bitIndex);
         super.clear(bitIndex);
-        told(log);
+        told(log, bitIndex, bitIndex);
     }
 
     @Override
     public void flip(int bitIndex) {
         UndoLog log = save(bitIndex);
         super.flip(bitIndex);
-        told(log);
+        told(log, bitIndex, bitIndex);
     }
 
     private @Nullable UndoLog save(int bitIndex) {
@@ -78,21 +80,21 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     public void set(int fromIndex, int toIndex) {
         UndoLog log = save(fromIndex, toIndex);
         super.set(fromIndex, toIndex);
-        told(log);
+        told(log, fromIndex, toIndex - 1);
     }
 
     @Override
     public void clear(int fromIndex, int toIndex) {
         UndoLog log = save(fromIndex, toIndex);
         super.clear(fromIndex, toIndex);
-        told(log);
+        told(log, fromIndex, toIndex - 1);
     }
 
     @Override
     public void flip(int fromIndex, int toIndex) {
         UndoLog log = save(fromIndex, toIndex);
         super.flip(fromIndex, toIndex);
-        told(log);
+        told(log, fromIndex, toIndex - 1);
     }
 
     private @Nullable UndoLog save(int fromIndex, int toIndex) {
@@ -159,6 +161,45 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
 
     /** Tells the keeper of a change that was made, unless a log has it. */
     private void told(@Nullable UndoLog log) {
+        splices.changedAnywhere();
+        notifyKeeper(log);
+    }
+
+    /** The same for a change of the bits from one index up to and including another. */
+    private void told(@Nullable UndoLog log, int first, int last) {
+        SpliceRecorder recorder = splices.recorder;
+        if (recorder != null) {
+            int before = recorder.size();
+            int now = wordCount();
+            int kept = Math.min(before, now);
+            int from = first / Long.SIZE;
+            int count = Math.min(kept, last / Long.SIZE + 1) - from;
+            if (count > 0) {
+                recorder.record(from, count, count);
+            }
+            recorder.record(kept, before - kept, now - kept);
+        }
+        notifyKeeper(log);
+    }
+
+    SpliceSource splices() {
+        return splices;
+    }
+
+    /** Returns the length of {@link #toLongArray}. */
+    int wordCount() {
+        return Integer.divideUnsigned(length() + Long.SIZE - 1, Long.SIZE);
+    }
+
+    long word(int index) {
+        long word = 0;
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+            word |= (get(index * Long.SIZE + bit) ? 1L : 0L) << bit;
+        }
+        return word;
+    }
+
+    private void notifyKeeper(@Nullable UndoLog log) {
         if (log == null && mark < 0) {
             Keeper.written(this);
         }
@@ -179,6 +220,7 @@ public final class TrackedBitSet extends BitSet implements TrackedCollection, Ma
     @Override
     public Object clone() {
         TrackedBitSet copy = (TrackedBitSet) super.clone();
+        copy.splices = new SpliceSource();
         copy.mark = UndoLog.newborn();
         return copy;
     }

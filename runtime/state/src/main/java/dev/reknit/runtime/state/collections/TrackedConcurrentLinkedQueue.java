@@ -37,7 +37,8 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     }
 
     private final transient Elements elements = new Elements(this);
-    private final transient ConcurrentLinkedDeque<E> deque = new ConcurrentLinkedDeque<>();
+    private final transient ConcurrentNodes<E> nodes = new ConcurrentNodes<>(this);
+    private final transient ConcurrentLinkedDeque<E> deque = nodes.deque;
 
     /** Creates an empty queue. */
     public TrackedConcurrentLinkedQueue() {}
@@ -45,6 +46,10 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     /** Creates a queue of the elements of a collection. */
     public TrackedConcurrentLinkedQueue(Collection<? extends E> c) {
         addAll(c);
+    }
+
+    ConcurrentNodes<E> nodes() {
+        return nodes;
     }
 
     // ---- reading
@@ -126,10 +131,13 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                 last = null;
                 UndoLog log = UndoLog.current();
                 if (log == null) {
-                    under.remove();
+                    nodes.change(all -> {
+                        under.remove();
+                        return true;
+                    });
                     told();
                 } else {
-                    Change.logged(TrackedConcurrentLinkedQueue.this, new Taken(deque), log)
+                    Change.logged(TrackedConcurrentLinkedQueue.this, new Taken(nodes), log)
                             .take(removed, index);
                 }
                 index--;
@@ -150,13 +158,12 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         elements.given(e);
         UndoLog log = UndoLog.current();
         if (log == null) {
-            deque.offerLast(e);
+            nodes.add(e, false, null);
             told();
             return true;
         }
-        Offered change = Change.logged(this, new Offered(deque, new Object[] {e}), log);
-        deque.offerLast(e);
-        change.done = true;
+        Offered change = Change.logged(this, new Offered(nodes, new Object[] {e}), log);
+        nodes.add(e, false, change);
         return true;
     }
 
@@ -166,16 +173,18 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
             throw new IllegalArgumentException();
         }
         Object[] added = c.toArray();
+        for (Object each : added) {
+            Objects.requireNonNull(each);
+        }
         elements.given(added);
         UndoLog log = UndoLog.current();
         if (log == null) {
-            boolean any = deque.addAll(new HandedArray<E>(added));
+            boolean any = nodes.addAll(added, null);
             told();
             return any;
         }
-        Offered change = Change.logged(this, new Offered(deque, added), log);
-        change.done = deque.addAll(new HandedArray<E>(added));
-        return change.done;
+        Offered change = Change.logged(this, new Offered(nodes, added), log);
+        return nodes.addAll(added, change);
     }
 
     // ---- removing
@@ -185,24 +194,20 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         elements.<@Nullable E>out(deque.peekFirst());
         UndoLog log = UndoLog.current();
         if (log == null) {
-            E polled = deque.pollFirst();
+            E polled = nodes.poll(null);
             if (polled != null) {
                 told();
             }
             return polled;
         }
-        Taken change = Change.logged(this, new Taken(deque), log);
-        E polled = deque.pollFirst();
-        if (polled != null) {
-            change.first(polled);
-        }
-        return polled;
+        Taken change = Change.logged(this, new Taken(nodes), log);
+        return nodes.poll(change);
     }
 
     @Override
     public boolean remove(@Nullable Object o) {
         if (o == null || UndoLog.current() == null) {
-            return o != null && told(deque.removeFirstOccurrence(o));
+            return o != null && told(nodes.change(all -> all.removeFirstOccurrence(o)));
         }
         for (Iterator<E> each = iterator(); each.hasNext(); ) {
             if (o.equals(each.next())) {
@@ -218,7 +223,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         Objects.requireNonNull(filter);
         if (UndoLog.current() == null) {
             try {
-                return deque.removeIf(filter);
+                return nodes.change(all -> all.removeIf(filter));
             } finally {
                 told(); // the filter may have thrown half-way
             }

@@ -45,7 +45,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         }
     }
 
-    private final transient OrderedContents<K> contents = TreeMapUndo.contents(this);
+    final transient OrderedContents<K> contents = TreeMapUndo.contents(this);
 
     /** Creates an empty map in natural order. */
     public TrackedTreeMap() {}

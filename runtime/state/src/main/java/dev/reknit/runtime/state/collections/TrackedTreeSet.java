@@ -39,7 +39,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
     private static final Undo ABSENT = new Absent();
     private static final Undo CLEARED = new Cleared();
 
-    private final transient OrderedContents<E> contents = new OrderedContents<>(this) {
+    final transient OrderedContents<E> contents = new OrderedContents<>(this) {
         @Override
         protected void save(E element, UndoLog log) {
             if (isPresent(element)) {
