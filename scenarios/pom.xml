@@ -23,6 +23,7 @@
         <module>languages</module>
         <module>programs</module>
         <module>releases</module>
+        <module>remote</module>
         <module>sites</module>
         <module>soak</module>
         <module>suites</module>

@@ -14,6 +14,7 @@ module dev.reknit.policies {
 
     // For applications and extensions.
     exports dev.reknit.runtime.circuitbreaker;
+    exports dev.reknit.runtime.classify;
     exports dev.reknit.runtime.config;
     exports dev.reknit.runtime.context;
     exports dev.reknit.runtime.event;

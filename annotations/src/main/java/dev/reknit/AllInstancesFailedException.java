@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Every instance of a {@link Redundant} field, or the method and every alternate, failed. The last
  * failure is the cause, the earlier ones are suppressed; {@link #failures()} has all of them with the
- * instance that each belongs to.
+ * instance that each belongs to. Enclosing policies match their lists, such as {@code retryOn}, against these too.
  */
 public final class AllInstancesFailedException extends FaultToleranceException implements RetryAfter {
     private static final long serialVersionUID = 1;
@@ -59,7 +59,7 @@ public final class AllInstancesFailedException extends FaultToleranceException i
     /**
      * The failure of one instance.
      *
-     * @param instance what the instance calls itself, or the name of the alternate method
+     * @param instance the id of the instance, or the name of the alternate method
      * @param failure what it threw
      */
     public record InstanceFailure(String instance, Throwable failure) {}

@@ -27,8 +27,9 @@ import java.time.temporal.ChronoUnit;
  * }
  * }</pre>
  *
- * <p>An instance that is down gets no calls as long as another is up. Probes begin one interval after the field's object was
- * constructed, or with the first call.
+ * <p>An instance gets no calls before its first successful probe, nor while it is down, unless no other is left. Probes
+ * begin one interval after the field's object was constructed, or with the first call, which then waits for them. For an
+ * interface that you cannot annotate, see {@link Redundant#probe()}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -24,7 +24,8 @@ import java.time.temporal.ChronoUnit;
  * failed {@link #ejectAfter()} times in a row is passed over for {@link #ejectionTime()}, longer each
  * time it happens again, and is then tried anew. No more than {@link #maxEjectedPercent()} of the
  * instances are passed over at once. When all fail, the caller gets an {@link
- * AllInstancesFailedException} that carries every failure.
+ * AllInstancesFailedException} that carries every failure. {@link Classify} and {@link Idempotent}, on the field or on
+ * a method of its interface, determine what counts as a failure and whether a call may be sent again.
  *
  * <p><b>On a method</b>, {@link #alternates()} names other methods that do the same in another way,
  * and {@link #accept()} a test of the result: a recovery block (Randell, <cite>System structure for
@@ -79,8 +80,48 @@ public @interface Redundant {
     /** Which failures lead to the next instance or alternate, with subclasses. */
     Class<? extends Throwable>[] failOn() default {Exception.class};
 
-    /** Which failures reach the caller at once, with subclasses; wins over {@link #failOn()}. */
+    /**
+     * Which failures reach the caller at once, with subclasses; wins over {@link #failOn()}. It also covers the {@link
+     * TimeoutException} of {@link #timeout()}.
+     */
     Class<? extends Throwable>[] skipOn() default {};
+
+    /**
+     * Whether the caller gets the last attempt's own exception, with the earlier ones suppressed, instead of an {@link
+     * AllInstancesFailedException}. A last result that {@link Classify} counts as failed is returned.
+     */
+    boolean rethrow() default false;
+
+    /** On a field: how many instances one call tries at most; 0 for all. */
+    int maxAttempts() default 0;
+
+    /** On a field: the {@linkplain Retry#budget() budget} for all attempts but a call's first; empty for none. */
+    String budget() default "";
+
+    /** On a field: see {@link Retry#budgetRatio()}. */
+    double budgetRatio() default 0.2;
+
+    /** On a field: see {@link Retry#budgetFloor()}. */
+    double budgetFloor() default 10;
+
+    /**
+     * On a field: the name of a method of this class that takes an instance and returns its id as a string. The id
+     * appears in events, meters and exceptions, and determines which {@link Key}s the instance serves. It must be stable
+     * and free of secrets. Example: {@code id = "region"}.
+     */
+    String id() default "";
+
+    /**
+     * On a field: the name of a method of this class that takes an instance and probes it, for interfaces that you cannot
+     * annotate. It returns one of the types listed at {@link Probe}, and may have that annotation for its settings.
+     */
+    String probe() default "";
+
+    /**
+     * On a field with {@link Strategy#FAILOVER}: whether calls return to an earlier instance once it has recovered. If
+     * not, they stay with the current one until that is ejected, down or drained.
+     */
+    boolean failBack() default true;
 
     /** On a field: after how many failures in a row an instance is ejected; 0 for never. */
     int ejectAfter() default 5;
@@ -98,7 +139,7 @@ public @interface Redundant {
 
     /**
      * On a field: the share of the instances, in percent from 0 to 100, that may be ejected at once;
-     * rounded down. An instance beyond it stays in use. With the default, one of two may be ejected, and never all.
+     * rounded down. A failing instance beyond it is tried after the healthy ones, but before the ejected ones.
      */
     int maxEjectedPercent() default 50;
 

@@ -2,7 +2,7 @@ package dev.reknit;
 
 import org.jspecify.annotations.Nullable;
 
-/** A method or alternate returned, but {@link Redundant#accept()} did not accept its result. */
+/** Stands for a result that {@link Redundant#accept()} rejected, or that {@link Classify} counts as failed. */
 public final class ResultRejectedException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
 

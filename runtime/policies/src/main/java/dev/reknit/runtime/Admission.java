@@ -77,4 +77,13 @@ public interface Admission {
      * @return false to have the {@link Layer} decide instead, with the same ticket; nothing is to have changed then
      */
     boolean leave(long ticket, @Nullable Object self, @Nullable Object key);
+
+    /**
+     * As {@link #leave(long, Object, Object)}, for callers that pass the result.
+     *
+     * @param result for an asynchronous method, a future that has succeeded
+     */
+    default boolean leave(long ticket, @Nullable Object self, @Nullable Object key, @Nullable Object result) {
+        return leave(ticket, self, key);
+    }
 }

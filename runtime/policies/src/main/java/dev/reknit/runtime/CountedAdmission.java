@@ -36,10 +36,18 @@ record CountedAdmission(
 
     @Override
     public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
-        if (ticket != COUNTED && !admission.leave(ticket, self, key)) {
-            return false;
+        return count(ticket == COUNTED || admission.leave(ticket, self, key));
+    }
+
+    @Override
+    public boolean leave(long ticket, @Nullable Object self, @Nullable Object key, @Nullable Object result) {
+        return count(ticket == COUNTED || admission.leave(ticket, self, key, result));
+    }
+
+    private boolean count(boolean left) {
+        if (left) {
+            successes.increment();
         }
-        successes.increment();
-        return true;
+        return left;
     }
 }

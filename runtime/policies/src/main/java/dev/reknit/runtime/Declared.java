@@ -6,6 +6,7 @@ import dev.reknit.Configured;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.Redundant;
+import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -100,7 +101,7 @@ public final class Declared {
 
     /** Whether the annotation of a type is for the method alone, and not for all of a class or an interface. */
     public boolean isOfMethod(Class<? extends Annotation> type) {
-        if (type == Configured.class) {
+        if (addsNoPolicy(type)) {
             return place(type) instanceof Method;
         }
         return guards == null
@@ -110,9 +111,9 @@ public final class Declared {
 
     /** The annotation of a type that holds for the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
-        if (type == Configured.class) {
-            // It adds no policy, so no weaver records it, and a class also passes it to private and static methods.
-            A found = sought(type);
+        if (addsNoPolicy(type)) {
+            // A class also passes it to private and static methods.
+            A found = code != null && code.isAnnotationPresent(type) ? code.getAnnotation(type) : sought(type);
             return found != null ? found : MetaAnnotations.by(owner, type);
         }
         A own = method.getAnnotation(type);
@@ -121,6 +122,10 @@ public final class Declared {
         }
         boolean known = guards != null && type.getPackageName().equals(OURS) && !isAboutState(type);
         return own != null || known ? own : code == null ? sought(type) : ofClass(type);
+    }
+
+    private static boolean addsNoPolicy(Class<?> type) {
+        return type == Configured.class || Policies.QUALIFIERS.contains(type);
     }
 
     /** Returns the attributes of a policy's annotation that are written in the code or in a rule. */

@@ -34,6 +34,16 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         boolean ignored = DetachedThreads.POOL.execute(this);
     }
 
+    /**
+     * Runs it on the current thread, which must belong to a scheduler.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void runHere() {
+        environment.strayAttempts().incrementAndGet();
+        run();
+    }
+
     /** Begins it if there is a thread for it now; else it fails. */
     public void startNow() {
         environment.strayAttempts().incrementAndGet();

@@ -456,6 +456,7 @@ public final class Environment {
     }
 
     private void replan(Predicate<Target> concerned) {
+        GuardedField.configurationChanged();
         if (this == SYSTEM) {
             FastPaths.gates().forEach(each -> each.renew(concerned));
         } else {

@@ -39,6 +39,10 @@ public final class FailureMatcher {
         return isAny(on, failure) && !isAny(except, failure);
     }
 
+    boolean excludes(Throwable failure) {
+        return isAny(except, failure);
+    }
+
     /** Whether a failure is of a kind, or one of its causes is. */
     public static boolean isCausedBy(Throwable failure, Class<? extends Throwable> kind) {
         Throwable cause = failure;

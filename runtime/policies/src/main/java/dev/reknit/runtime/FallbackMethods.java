@@ -6,6 +6,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Methods that answer for another: they take the same parameters, optionally followed by the failure. */
 final class FallbackMethods {
@@ -36,9 +37,7 @@ final class FallbackMethods {
                     && Arrays.equals(Arrays.copyOf(takes, parameters.length), parameters);
             if (takesAll && takes.length == parameters.length) {
                 Invoker body = invoker(attribute, each);
-                last.add(new Answer(
-                        Throwable.class,
-                        (self, arguments) -> body.invoke(self, Arrays.copyOf(arguments, parameters.length))));
+                last.add(new Answer(Throwable.class, new WithoutFailure(body)));
             } else if (takesAll
                     && takes.length == parameters.length + 1
                     && Throwable.class.isAssignableFrom(takes[parameters.length])) {
@@ -66,5 +65,13 @@ final class FallbackMethods {
                     + ": must be static, since the method is");
         }
         return guarded.invoker(fallback);
+    }
+
+    /** Calls a fallback method that has no parameter for the failure. */
+    record WithoutFailure(Invoker body) implements Invoker {
+        @Override
+        public @Nullable Object invoke(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
+            return body.invoke(self, Arrays.copyOf(arguments, arguments.length - 1));
+        }
     }
 }

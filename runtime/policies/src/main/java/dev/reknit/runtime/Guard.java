@@ -1,8 +1,12 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Classifier;
+import dev.reknit.Classify;
 import dev.reknit.Configured;
+import dev.reknit.Idempotent;
 import dev.reknit.runtime.config.Configuration;
 import dev.reknit.runtime.config.Overrides;
+import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.event.Site;
 import java.lang.StackWalker.Option;
 import java.lang.annotation.Annotation;
@@ -77,6 +81,18 @@ public final class Guard {
         return PolicySettings.of(annotation);
     }
 
+    /** Sets the {@linkplain Classify classification} for the policies passed to {@link #of} with it. */
+    @SafeVarargs
+    @SuppressWarnings("varargs") // The array is only read.
+    public static PolicySettings<Classify> classify(Class<? extends Classifier>... classifiers) {
+        return policy(Classify.class).with(Classify::value, classifiers);
+    }
+
+    /** Declares whether the calls of a guard are {@link Idempotent}; pass it to {@link #of}. */
+    public static PolicySettings<Idempotent> idempotent(boolean idempotent) {
+        return policy(Idempotent.class).with(Idempotent::value, idempotent);
+    }
+
     /** Selects a {@linkplain Configured named configuration} for the policies passed to {@link #of} with it. */
     public static PolicySettings<Configured> configured(String name) {
         return policy(Configured.class).with(Configured::value, name);
@@ -135,7 +151,9 @@ public final class Guard {
         List<Class<? extends Annotation>> known = PlanBuilder.annotations();
         Set<Class<?>> seen = new HashSet<>();
         for (PolicySettings<?> each : policies) {
-            if (!known.contains(each.type()) && each.type() != Configured.class) {
+            if (!known.contains(each.type())
+                    && each.type() != Configured.class
+                    && !Policies.QUALIFIERS.contains(each.type())) {
                 throw new IllegalArgumentException("@" + each.type().getSimpleName()
                         + " is no policy for calls; allowed: "
                         + known.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @apiNote SPI, for authors of extensions.
  */
-public sealed interface Guarded permits GuardedMethod, GuardedLambda {
+public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMethod {
     /** The method that is called; for a guard, a static one that takes the key and the lambda. */
     Method method();
 
@@ -33,6 +33,11 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda {
 
     /** Whether its result is a stage or a future that it is guarded until the completion of. */
     boolean asynchronous();
+
+    /** Returns the boxed type of its result, or of the value of an asynchronous result; {@code Object} if unknown. */
+    default Class<?> valueType() {
+        return Object.class;
+    }
 
     /** The index of the argument that is the key; -1 if none is. */
     int keyParameter();
@@ -136,5 +141,10 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda {
      * @param failure what it answers for, with subclasses
      * @param body takes the arguments of the call, followed by the failure
      */
-    record Answer(Class<? extends Throwable> failure, Invoker body) {}
+    record Answer(Class<? extends Throwable> failure, Invoker body) {
+        /** Returns whether the application's code receives the failure. */
+        public boolean receivesFailure() {
+            return !(body instanceof FallbackMethods.WithoutFailure);
+        }
+    }
 }

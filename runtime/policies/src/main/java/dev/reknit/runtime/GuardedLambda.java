@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * what the guard was made of. Immutable.
  */
 final class GuardedLambda implements Guarded, GuardTarget {
-    private static final Method METHOD = find("call");
+    static final Method METHOD = find("call");
     private static final int KEY = 0;
     private static final int BODY = 1;
 
@@ -155,6 +155,14 @@ final class GuardedLambda implements Guarded, GuardTarget {
                 PolicySettings.Answer.class, attribute, name, "answer(" + reference(attribute) + ", failure -> ...)");
         return List.of(new Answer(
                 Throwable.class, (self, arguments) -> answer.to((Throwable) arguments[arguments.length - 1])));
+    }
+
+    OutcomePredicate.Overload predicate(String attribute, String name) {
+        return lambda(
+                OutcomePredicate.Overload.class,
+                attribute,
+                name,
+                "test(" + reference(attribute) + ", Type.class, outcome -> ...)");
     }
 
     private <L> L lambda(Class<L> kind, String attribute, String name, String allowed) {

@@ -68,7 +68,7 @@ public final class GuardedMethod implements Guarded {
         this.readsOnce = ReadOnce.isAnyReadOnce(method.getParameterTypes());
     }
 
-    private static int findKey(Method method) {
+    static int findKey(Method method) {
         Parameter[] parameters = method.getParameters();
         for (int i = 0; i < parameters.length; i++) {
             if (parameters[i].isAnnotationPresent(Key.class)) {
@@ -296,11 +296,15 @@ public final class GuardedMethod implements Guarded {
      * another overrides.
      */
     public List<Method> named(String name) {
+        return named(site.owner(), name);
+    }
+
+    static List<Method> named(Class<?> owner, String name) {
         List<Method> found = new ArrayList<>();
-        for (Class<?> type = site.owner(); type != null; type = type.getSuperclass()) {
+        for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
             collect(type, name, found);
         }
-        for (Class<?> type = site.owner(); type != null; type = type.getSuperclass()) {
+        for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
             collectInterfaces(type, name, found);
         }
         return found;
@@ -392,7 +396,7 @@ public final class GuardedMethod implements Guarded {
             throw new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site + ": no " + required()
                     + "boolean " + name + "(result) in " + site.owner().getName());
         }
-        Class<?> result = boxed(value());
+        Class<?> result = valueType();
         Method test = tests.stream()
                 .filter(each -> parameter(each).isAssignableFrom(result))
                 .reduce((one, other) -> parameter(one).isAssignableFrom(parameter(other)) ? other : one)
@@ -401,10 +405,18 @@ public final class GuardedMethod implements Guarded {
         return (self, tested) -> Boolean.TRUE.equals(invoker.invoke(self, new Object[] {tested}));
     }
 
-    /** What the method gives in the end: of a stage, its value. */
-    private Class<?> value() {
-        if (!returnsLater()) {
-            return method.getReturnType();
+    List<OutcomePredicate.Overload> predicates(String name) {
+        return OutcomePredicate.link(lookup, named(name), Modifier.isStatic(method.getModifiers()));
+    }
+
+    @Override
+    public Class<?> valueType() {
+        return valueType(method, returnsLater());
+    }
+
+    static Class<?> valueType(Method method, boolean asynchronous) {
+        if (!asynchronous) {
+            return boxed(method.getReturnType());
         }
         Type value = method.getGenericReturnType() instanceof ParameterizedType stage
                 ? stage.getActualTypeArguments()[0]

@@ -134,7 +134,11 @@ final class LayerChain {
             run.prepare();
             return admit(stopped);
         }
-        run.fail(outcome);
+        if (stopped < layers.length) {
+            run.reject(outcome);
+        } else {
+            run.fail(outcome);
+        }
         at = Math.min(stopped, left) - 1;
         return settle();
     }
@@ -221,7 +225,13 @@ final class LayerChain {
 
     /** The wait is over: lets the attempt pass inward. */
     Step proceed() {
-        return waitNanos > 0 && run.isStopped() ? interrupted() : admit(at + 1);
+        if (waitNanos > 0 && run.isStopped()) {
+            return interrupted();
+        }
+        if (plan.isRetry(at)) {
+            run.beforeRetry();
+        }
+        return admit(at + 1);
     }
 
     /** Lets the attempt pass layers, from one on inward. */
@@ -272,7 +282,7 @@ final class LayerChain {
             // A layer around it may have given up waiting at the moment at which it let the attempt in.
             leave(layers[at]);
         }
-        run.fail(rejection);
+        run.reject(rejection);
         at--;
         return settle();
     }

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The policies of one method, outermost first. Immutable; a changed configuration makes a new plan. */
 final class Plan {
-    static final Plan EMPTY = new Plan(List.of(), List::of);
+    static final Plan EMPTY = new Plan(List.of(), Classification.DEFAULT, List::of);
 
     private final List<Policy> policies;
+    private final Classification classification;
     private final Supplier<List<PolicyView>> views;
     private final List<Admission> admissions = new ArrayList<>();
 
@@ -27,9 +28,10 @@ final class Plan {
      *
      * @param views gives their values; asked when somebody looks
      */
-    Plan(List<Policy> policies, Supplier<List<PolicyView>> views) {
+    Plan(List<Policy> policies, Classification classification, Supplier<List<PolicyView>> views) {
         this.policies = List.copyOf(policies);
         this.views = views;
+        this.classification = classification;
         this.slots = new int[policies.size()];
         for (int i = 0; i < slots.length; i++) {
             Admission admission = policies.get(i).admission();
@@ -38,6 +40,15 @@ final class Plan {
                 admissions.add(admission);
             }
         }
+    }
+
+    Classification classification() {
+        return classification;
+    }
+
+    /** Returns whether a policy drops the outcome when it asks for another attempt. A failover keeps it. */
+    boolean isRetry(int policy) {
+        return policies.get(policy).name().equals("Retry");
     }
 
     /** Whether the method runs unguarded. */

@@ -1,7 +1,11 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Atomic;
 import dev.reknit.BackedUp;
+import dev.reknit.Checkpointed;
+import dev.reknit.Classify;
 import dev.reknit.Configured;
+import dev.reknit.Idempotent;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.SettingException;
@@ -78,12 +82,18 @@ final class PlanBuilder {
             annotations.add(Objects.requireNonNull(inForce.get(each)));
         }
         IdlePolicies.tell(method, annotations, environment, configured);
+        Classification classification =
+                ordered.isEmpty() ? Classification.DEFAULT : classification(method, configured, inForce);
         Policy faults = environment.faults().around(context);
         if (faults != null) {
             ordered.add(faults);
         }
+        if (classification.inspectsResults()) {
+            ordered.add(new ResultCheck(classification, method.asynchronous()));
+        }
         return new Plan(
                 ordered,
+                classification,
                 () -> ordered.stream()
                         .map(each -> {
                             Annotation annotation = inForce.get(each.name());
@@ -92,6 +102,31 @@ final class PlanBuilder {
                                     : configured.view(annotation);
                         })
                         .toList());
+    }
+
+    private static Classification classification(
+            Guarded method, Overrides configured, Map<String, Annotation> inForce) {
+        Classify written = method.annotation(Classify.class);
+        Classify classify = qualifier(Classify.class, method, configured);
+        Classification classification =
+                Classification.of(method, classify, qualifier(Idempotent.class, method, configured));
+        if (classify != null) {
+            inForce.put("Classify", classify);
+        }
+        if (written == null
+                && classification.inspectsResults()
+                && (method.annotation(Checkpointed.class) != null || method.annotation(Atomic.class) != null)) {
+            throw new IllegalArgumentException(method.site() + " would not be rolled back after a result that only the"
+                    + " configuration classifies; put @Classify on the method");
+        }
+        return classification;
+    }
+
+    private static <A extends Annotation> @Nullable A qualifier(Class<A> type, Guarded method, Overrides configured) {
+        A written = method.annotation(type);
+        return written == null
+                ? configured.unwritten(type)
+                : configured.apply(written, method.isOfMethod(type), () -> explicit(method, written));
     }
 
     /** Selects the method's own named configuration, else that of the object's class, else an inherited one. */
@@ -178,7 +213,9 @@ final class PlanBuilder {
 
     /** What can be configured. */
     static Policies configurable() {
-        return Policies.of(annotations(), PlanBuilder::holding);
+        List<Class<? extends Annotation>> all = annotations();
+        all.addAll(Policies.QUALIFIERS);
+        return Policies.of(all, PlanBuilder::holding);
     }
 
     private static Optional<Policies.On> holding(Method method, Class<? extends Annotation> annotation) {

@@ -116,6 +116,14 @@ public final class PolicySettings<A extends Annotation> {
         return bind(name, Map.of(LAMBDA, test)).set(name, LAMBDA);
     }
 
+    /** Sets a predicate on the exceptions or results of one type, such as for {@code Classify::failIf}. */
+    public <T> PolicySettings<A> test(Function<? super A, String> attribute, Class<T> type, Predicate<? super T> test) {
+        String name = name(attribute::apply);
+        OutcomePredicate.Overload typed =
+                new OutcomePredicate.Overload(type, (self, outcome) -> test.test(type.cast(outcome)));
+        return bind(name, Map.of(LAMBDA, typed)).set(name, LAMBDA);
+    }
+
     /** Gives what answers in the place of the name of a method, such as for {@code Fallback::fallbackMethod}. */
     public PolicySettings<A> answer(Function<? super A, String> attribute, Answer answer) {
         String name = name(attribute::apply);

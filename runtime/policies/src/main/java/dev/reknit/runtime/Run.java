@@ -1,5 +1,8 @@
 package dev.reknit.runtime;
 
+import dev.reknit.FaultToleranceException;
+import dev.reknit.Verdict;
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Event.AttemptBegan;
 import dev.reknit.runtime.event.Event.AttemptEnded;
@@ -70,6 +73,15 @@ public final class Run {
 
     private @Nullable Object attemptOrigin;
 
+    /** The classification of the current outcome; null until it is needed. */
+    private @Nullable Verdict verdict;
+
+    /** Null until an attempt returns something that can be closed. */
+    private volatile @Nullable OpenResults open;
+
+    /** Whether the outcome is final, so that results which arrive now are late. */
+    private volatile boolean delivered;
+
     private boolean over;
     private boolean fallback;
     private boolean counted;
@@ -98,7 +110,9 @@ public final class Run {
         this.environment = way.environment();
         this.body = body;
         this.timedFor = timedFor;
-        this.trace = way.plan().isEmpty() ? null : CallTrace.begin(environment, method.site());
+        this.trace = way.plan().isEmpty() || method instanceof PooledMethod
+                ? null
+                : CallTrace.begin(environment, method.site());
         this.layers = new LayerChain(this, way, tickets);
         this.memory = new CallMemory(self, method.method());
     }
@@ -198,12 +212,116 @@ public final class Run {
     public void fail(Throwable outcome) {
         failure = outcome;
         value = null;
+        verdict = null;
     }
 
     /** Makes a result the outcome. */
     public void succeed(@Nullable Object outcome) {
         failure = null;
         value = outcome;
+        verdict = null;
+        track(outcome);
+    }
+
+    /** Makes a policy's rejection the outcome. The attempt was not started. */
+    void reject(Throwable rejection) {
+        fail(rejection);
+        if (verdict().repeat() != Repeat.NEVER) {
+            verdict = verdict().with(Repeat.ALWAYS);
+        }
+    }
+
+    /** Returns the classification of the current outcome. */
+    public Verdict verdict() {
+        if (verdict == null) {
+            verdict = classification().verdict(self, value, failure);
+        }
+        return verdict;
+    }
+
+    /** Returns whether the idempotency of this call permits another attempt under a condition. */
+    public boolean permits(Repeat condition) {
+        return classification().permits(condition, method.method(), arguments);
+    }
+
+    /**
+     * Returns the classification settings of the method.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Classification classification() {
+        return way.plan().classification();
+    }
+
+    /**
+     * Registers the result of an attempt, from any thread and also after the call has ended. If it can be closed, it is,
+     * unless the same object reaches the application.
+     */
+    public void track(@Nullable Object result) {
+        if (result == null || !classification().closesDiscarded()) {
+            return;
+        }
+        AutoCloseable resource =
+                result instanceof AutoCloseable own ? own : classification().resource(result);
+        if (resource != null) {
+            OpenResults results = openResults();
+            results.add(result, resource);
+            if (delivered) {
+                results.closeExcept(value, failure);
+            }
+        }
+    }
+
+    private synchronized OpenResults openResults() {
+        OpenResults results = open == null ? new OpenResults(this) : open;
+        open = results;
+        return results;
+    }
+
+    /**
+     * Registers the results in a failure that a policy is about to drop.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void trackResultsOf(Throwable dropped) {
+        if (dropped instanceof FaultToleranceException) {
+            OpenResults.carriedBy(dropped).forEach(this::track);
+        }
+    }
+
+    /**
+     * Leaves the results in a failure open, because a fallback receives it.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void handOver(Throwable received) {
+        OpenResults results = open;
+        if (results != null) {
+            results.handOver(received);
+        }
+    }
+
+    /** Frees the connections that earlier attempts hold. */
+    void beforeRetry() {
+        OpenResults results = open;
+        if (results != null) {
+            results.closeUnique();
+        }
+    }
+
+    /** The caller has completed or cancelled its stage, and so receives only the value that the stage has. */
+    void preempted(@Nullable Object received) {
+        value = received;
+        failure = null;
+        closeDiscarded();
+    }
+
+    private void closeDiscarded() {
+        delivered = true;
+        OpenResults results = open;
+        if (results != null) {
+            results.closeExcept(value, failure);
+        }
     }
 
     /** Has the attempts from now on call something else; null for the body again. */
@@ -247,7 +365,7 @@ public final class Run {
 
     /** An attempt is about to be made. */
     void attemptBegins() {
-        if (environment.isFollowed()) {
+        if (environment.isFollowed() && !(method instanceof PooledMethod)) {
             int attempt = followed == null ? 1 : followed.attempt + 1;
             followed = new Followed(attempt, environment.clock().nanoTime());
             attempting = true;
@@ -286,12 +404,17 @@ public final class Run {
         if (inputs != null) {
             inputs.leave();
         }
+        going.thenAccept(this::track);
         layers.abandon(by, going);
     }
 
     /** A fallback is asked for the answer; for the numbers. */
     public void fallback() {
         fallback = true;
+    }
+
+    PooledMethod.@Nullable Call poolCall() {
+        return body instanceof PooledMethod.Call call ? call : null;
     }
 
     /** The layers around the call. */
@@ -302,6 +425,15 @@ public final class Run {
     /** The call is over: the outcome is the caller's. */
     void end() {
         over = true;
+        if (failure != null && classification() != Classification.DEFAULT) {
+            Repeat condition = verdict().repeat() == Repeat.NEVER
+                    ? Repeat.IF_IDEMPOTENT
+                    : verdict().repeat();
+            if (!permits(condition)) {
+                Classification.markInDoubt(failure);
+            }
+        }
+        closeDiscarded();
         if (trace != null && !counted) {
             trace.ended(failure, fallback);
         }
@@ -342,14 +474,41 @@ public final class Run {
     /** The work that goes on though the attempt has its value, such as the rest of a stream; null if there is none. */
     @Nullable
     CompletableFuture<?> rest() {
-        return rests == null || value == null ? null : rests.apply(value);
+        return rest(value);
     }
 
-    /** What an attempt, or a layer in its place, has given: as a stage if its work goes on. */
-    @Nullable
-    Object staged(@Nullable Object result) {
+    /**
+     * Returns the work that continues after a value of any attempt; null if there is none.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public @Nullable CompletableFuture<?> rest(@Nullable Object first) {
+        return rests == null || first == null ? null : rests.apply(first);
+    }
+
+    /**
+     * Starts the work of a result and returns its stage. Returns a plain result unchanged.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public @Nullable Object staged(@Nullable Object result) {
         attemptOrigin = DependentStage.origin(result);
-        return FutureStage.of(staging.apply(result), environment);
+        return FutureStage.of(staging.apply(keepingLateValue(result)), environment);
+    }
+
+    /**
+     * Cancelling a plain future that nothing listens to does not stop its work, but loses the value. If that needs to be
+     * closed, the policies therefore get a copy to cancel.
+     */
+    private @Nullable Object keepingLateValue(@Nullable Object result) {
+        if (result instanceof CompletableFuture<?> future
+                && way.hasCloseableValues()
+                && future.getClass() == CompletableFuture.class
+                && future.getNumberOfDependents() == 0) {
+            var unused = future.thenAccept(this::track);
+            return future.copy();
+        }
+        return result;
     }
 
     /** The caller gets a stage. */

@@ -49,21 +49,21 @@ final class SharedPath {
             return failed(gate, way, staged, new long[] {t0, t1, t2, t3, t4, t5, t6, t7}, failure, self, key, body);
         }
         if ((!staged || Gate.succeededAlready(result))
-                && (t7 == QUIET || way.slot7.leave(t7, self, key))
+                && (t7 == QUIET || way.slot7.leave(t7, self, key, result))
                 && (t7 = LEFT) == LEFT
-                && (t6 == QUIET || way.slot6.leave(t6, self, key))
+                && (t6 == QUIET || way.slot6.leave(t6, self, key, result))
                 && (t6 = LEFT) == LEFT
-                && (t5 == QUIET || way.slot5.leave(t5, self, key))
+                && (t5 == QUIET || way.slot5.leave(t5, self, key, result))
                 && (t5 = LEFT) == LEFT
-                && (t4 == QUIET || way.slot4.leave(t4, self, key))
+                && (t4 == QUIET || way.slot4.leave(t4, self, key, result))
                 && (t4 = LEFT) == LEFT
-                && (t3 == QUIET || way.slot3.leave(t3, self, key))
+                && (t3 == QUIET || way.slot3.leave(t3, self, key, result))
                 && (t3 = LEFT) == LEFT
-                && (t2 == QUIET || way.slot2.leave(t2, self, key))
+                && (t2 == QUIET || way.slot2.leave(t2, self, key, result))
                 && (t2 = LEFT) == LEFT
-                && (t1 == QUIET || way.slot1.leave(t1, self, key))
+                && (t1 == QUIET || way.slot1.leave(t1, self, key, result))
                 && (t1 = LEFT) == LEFT
-                && (t0 == QUIET || way.slot0.leave(t0, self, key))) {
+                && (t0 == QUIET || way.slot0.leave(t0, self, key, result))) {
             return result;
         }
         return returned(way, staged, new long[] {t0, t1, t2, t3, t4, t5, t6, t7}, result, self, key, body);
@@ -88,6 +88,10 @@ final class SharedPath {
         if (run == null) {
             throw failure instanceof UnguardedFailure unguarded ? unguarded.failure() : failure;
         }
+        return failed(run, staged, failure, body);
+    }
+
+    static @Nullable Object failed(Run run, boolean staged, Throwable failure, Attempt body) throws Throwable {
         return staged ? new StageDriver(run).failed(failure) : others(CallDriver.failed(run, failure), body);
     }
 

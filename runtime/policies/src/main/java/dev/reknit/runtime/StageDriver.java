@@ -19,7 +19,7 @@ final class StageDriver {
     StageDriver(Run run) {
         this.run = run;
         this.layers = run.layers();
-        this.result = new GuardedStage(run.carried(), layers::cancelled);
+        this.result = new GuardedStage(run.carried(), this::cancelled);
         run.gives(result);
     }
 
@@ -49,7 +49,7 @@ final class StageDriver {
         Step step = first;
         while (step != null) {
             if (result.isDone()) {
-                layers.cancelled();
+                cancelled();
                 return;
             }
             step = switch (step) {
@@ -62,10 +62,22 @@ final class StageDriver {
         }
     }
 
+    private void cancelled() {
+        layers.cancelled();
+        run.preempted(received());
+    }
+
+    private @Nullable Object received() {
+        return result.isCompletedExceptionally() ? null : result.getNow(null);
+    }
+
     private @Nullable Step done() {
         Throwable failure = run.failure();
         if (failure == null) {
             result.succeed(run.value());
+            if (received() != run.value()) {
+                run.preempted(received());
+            }
         } else {
             result.fail(failure);
             GivenUp.completed(failure);

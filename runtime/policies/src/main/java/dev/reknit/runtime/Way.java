@@ -66,6 +66,7 @@ public final class Way {
 
     private final boolean detours;
     private final boolean quiet;
+    private final boolean closeableValues;
 
     /** Whether every call has a run, so that each attempt can be told of. */
     private final boolean followed;
@@ -88,6 +89,11 @@ public final class Way {
      */
     Way(@Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan, int slots) {
         this(type, method, environment, plan, slots, invocations(type, method, environment, plan), null, false);
+    }
+
+    /** Returns the way of a pool's method. The pool has meters of its own. */
+    static Way ofPool(PooledMethod method, Environment environment, Plan plan) {
+        return new Way(null, method, environment, plan, 1, null, null, false);
     }
 
     /** Returns a way without policies that sends every call on the detour. */
@@ -124,6 +130,10 @@ public final class Way {
         this.invocations = invocations;
         this.successes = successes;
         this.followed = followed;
+        closeableValues = method != null
+                && method.asynchronous()
+                && plan.classification().closesDiscarded()
+                && AutoCloseable.class.isAssignableFrom(method.valueType());
         List<Admission> passed = plan.admissions();
         deferred = method == null || plan.isEmpty() ? null : method.deferred();
         unguarded = deferred == null ? null : new Way(type, method, environment, Plan.EMPTY, slots);
@@ -229,6 +239,10 @@ public final class Way {
     /** The same without policies. */
     Way unguarded() {
         return unguarded == null ? this : unguarded;
+    }
+
+    boolean hasCloseableValues() {
+        return closeableValues;
     }
 
     Plan plan() {

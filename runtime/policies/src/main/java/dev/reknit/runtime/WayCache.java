@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WayCache {
     /** The plan of a way whose set-up failed and will be retried. */
-    private static final Plan FAILED = new Plan(List.of(), List::of);
+    private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT, List::of);
 
     private final GuardTarget guarded;
     private final SetupFailures failures;

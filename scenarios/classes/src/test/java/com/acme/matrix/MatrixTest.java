@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -309,5 +310,13 @@ class MatrixTest {
                 .filter(each -> each.startsWith(line) && each.contains("not possible in a loaded class"))
                 .map(each -> each.substring(line.length(), each.indexOf('(')))
                 .toList();
+    }
+
+    @Test
+    void classifiedResult_isRetriedIfIdempotent() throws Exception {
+        Callable<String> body = () -> attempts.incrementAndGet() < 3 ? "busy" : "value";
+        assertThat(Classified.write(body)).isEqualTo("busy");
+        assertThat(new Classified().read(body)).isEqualTo("value");
+        assertThat(attempts).hasValue(3);
     }
 }

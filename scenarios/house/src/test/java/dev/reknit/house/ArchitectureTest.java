@@ -243,13 +243,16 @@ class ArchitectureTest {
         arrows.put("view", Set.of("time"));
         arrows.put("config", Set.of("event", "time", "view"));
         arrows.put("", Set.of("config", "context", "event", "input", "metrics", "time", "view"));
+        arrows.put("classify", Set.of("", "time"));
         arrows.put("budget", Set.of("", "event", "metrics", "time"));
         arrows.put("scope", Set.of("", "event"));
         for (String each : POLICIES) {
             arrows.put(each, Set.of("", "budget", "event", "input", "metrics", "scope", "time", "view"));
         }
         arrows.put("reliability", Set.of("", "metrics", "time", "view"));
-        arrows.put("redundancy", Set.of("", "budget", "event", "input", "metrics", "reliability", "time", "view"));
+        arrows.put(
+                "redundancy",
+                Set.of("", "budget", "config", "event", "input", "metrics", "reliability", "time", "view"));
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state", Set.of("", "event", "time"));

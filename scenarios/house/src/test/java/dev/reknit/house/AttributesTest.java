@@ -38,7 +38,7 @@ class AttributesTest {
                 check(page, annotation.asSubclass(Annotation.class), wrong);
             }
         }
-        assertThat(pages).isEqualTo(8);
+        assertThat(pages).isEqualTo(9);
         assertThat(wrong).isEmpty();
     }
 

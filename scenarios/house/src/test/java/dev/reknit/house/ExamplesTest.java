@@ -75,8 +75,8 @@ class ExamplesTest {
                         each -> MODULE.matcher(each.replace(File.separatorChar, '/'))
                                 .find(),
                         Collectors.joining(File.pathSeparator)));
-        JavaFileObject descriptor =
-                Examples.descriptor("module manual { requires dev.reknit.durable; requires java.se; }");
+        JavaFileObject descriptor = Examples.descriptor(
+                "module manual { requires dev.reknit.durable; requires java.se; requires jdk.httpserver; }");
 
         Path classes = compile(
                 Stream.concat(Stream.of(descriptor), pages.stream().flatMap(Examples::sources)),

@@ -5,6 +5,7 @@ import dev.reknit.BackedUp;
 import dev.reknit.Bulkhead;
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Classify;
 import dev.reknit.Ephemeral;
 import dev.reknit.Fallback;
 import dev.reknit.FormerNames;
@@ -30,6 +31,7 @@ public final class Checks {
             Map.entry(Bulkhead.class, new BulkheadCheck()),
             Map.entry(Checkpointed.class, new CheckpointedCheck()),
             Map.entry(CircuitBreaker.class, new CircuitBreakerCheck()),
+            Map.entry(Classify.class, new ClassifyCheck()),
             Map.entry(Ephemeral.class, new EphemeralCheck()),
             Map.entry(Fallback.class, new FallbackCheck()),
             Map.entry(FormerNames.class, new FormerNamesCheck()),

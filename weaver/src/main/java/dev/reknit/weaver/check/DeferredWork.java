@@ -71,6 +71,40 @@ public final class DeferredWork {
         }
     }
 
+    /** Warns of the methods of a pool's interface whose later failures cause no failover. */
+    static void warnOfPool(Subject at, Problems problems, Type declared) {
+        ClassModel type = declared.getSort() == Type.OBJECT
+                ? at.index().find(declared.getInternalName()).orElse(null)
+                : null;
+        if (type == null || !type.isInterface() || RawClassFile.isPlatform(type.name())) {
+            return;
+        }
+        for (MethodModel each : type.methods()) {
+            Type result = each.result();
+            String cure = each.isStatic()
+                            || !each.has(Opcodes.ACC_PUBLIC)
+                            || result.getSort() != Type.OBJECT
+                            || each.isAsynchronous()
+                    ? ""
+                    : cure(result.getInternalName(), at.types());
+            if (each.descriptor().contains("Lkotlin/coroutines/Continuation;)")) {
+                problems.warning(
+                        WeaveCode.METHOD_DEFERS_WORK,
+                        at,
+                        "does not fail over once " + each.name() + " has suspended; return a CompletionStage");
+            } else if (!cure.isEmpty() && !isGuarded(each, at.index())) {
+                problems.warning(
+                        WeaveCode.METHOD_DEFERS_WORK,
+                        at,
+                        "does not fail over once " + each.display() + " has returned its " + result.getClassName()
+                                + "; " + cure);
+            }
+        }
+        for (String each : type.interfaces()) {
+            warnOfPool(at, problems, Type.getObjectType(each));
+        }
+    }
+
     /** What to do about a type; empty if its work is done when the method returns. */
     private static String cure(String name, Types types) {
         if (name.startsWith("reactor/core/")) {

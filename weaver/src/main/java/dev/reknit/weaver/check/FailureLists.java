@@ -153,7 +153,10 @@ final class FailureLists {
      */
     void checkOccurrence(Collection<MethodModel> run) {
         MethodModel method = at.guarded();
-        if (!at.isOwn() || method.isAsynchronous() || !declaresWhatItThrows(at.type())) {
+        if (!at.isOwn()
+                || method.isAsynchronous()
+                || !declaresWhatItThrows(at.type())
+                || at.declares("Ldev/reknit/Classify;", "causes", true)) {
             return;
         }
         Set<String> declared = new TreeSet<>();

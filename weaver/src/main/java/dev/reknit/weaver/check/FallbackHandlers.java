@@ -25,7 +25,7 @@ final class FallbackHandlers {
         checkResult(subject, problems, handler);
     }
 
-    private static @Nullable String unusable(ClassModel type) {
+    static @Nullable String unusable(ClassModel type) {
         if (type.isInterface()) {
             return "is an interface; name a class that implements it";
         }

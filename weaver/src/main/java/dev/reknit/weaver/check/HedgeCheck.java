@@ -24,6 +24,9 @@ final class HedgeCheck implements Check {
         BudgetNumbersCheck.warnWithoutBudget(subject.declaration(), problems);
         MethodModel method = subject.guarded();
         ReadOnceTypes.warn(subject, problems, "there is no second attempt beside the first");
+        if (subject.isOwn() && subject.declares("Ldev/reknit/Idempotent;", "value", false)) {
+            problems.error(subject, "cannot go with @Idempotent(false), which forbids a second attempt; remove @Hedge");
+        }
         if (subject.isCheckpointed()) {
             problems.error(
                     subject,

@@ -35,6 +35,13 @@ final class PoolAttributes {
         Units.warn(at, problems, "timeoutUnit", List.of("timeout"));
         Units.warn(at, problems, "delayUnit", List.of("delay"));
         warnOfIdle(redundant);
+        for (Violation each : RedundantNumbers.limitViolations(
+                redundant.number("maxAttempts"), redundant.real("budgetRatio"), redundant.real("budgetFloor"))) {
+            problems.error(at, each);
+        }
+        BudgetNumbersCheck.warnWithoutBudget(at, problems);
+        checkMethod("id", "instance", 1, "String", Type.getType(String.class)::equals);
+        checkMethod("probe", "instance", 1, "boolean", ProbeMethod::isResult);
         checkMethod("accept", "result", 1, "boolean", Type.BOOLEAN_TYPE::equals);
         checkMethod("weight", "instance", 1, "double", this::isNumber);
         checkMethod("agree", "result, result", 2, "boolean", Type.BOOLEAN_TYPE::equals);
@@ -51,6 +58,14 @@ final class PoolAttributes {
                         redundant,
                         "delay",
                         "acts only with strategy = FASTEST or VOTE; write one of these, or take it out");
+            }
+        }
+        if (!strategy.equals("FAILOVER")) {
+            warn(redundant, "failBack", "acts only with strategy = FAILOVER; remove it");
+        }
+        if (strategy.equals("VOTE")) {
+            for (String each : List.of("maxAttempts", "budget", "rethrow")) {
+                warn(redundant, each, "has no effect on a vote; remove it");
             }
         }
         if (!redundant.isWritten("outlierFactor")) {

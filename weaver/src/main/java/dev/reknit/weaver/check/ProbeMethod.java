@@ -19,6 +19,10 @@ final class ProbeMethod {
 
     private ProbeMethod() {}
 
+    static boolean isResult(Type type) {
+        return RESULTS.contains(type.getDescriptor());
+    }
+
     /** Checks the probes of a field's type, as far as that can be read. */
     static void check(Subject at, Problems problems, FieldModel field) {
         Type type = Type.getType(field.descriptor());

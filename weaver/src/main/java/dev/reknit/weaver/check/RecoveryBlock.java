@@ -30,6 +30,13 @@ final class RecoveryBlock {
             "delay",
             "delayUnit",
             "agree",
+            "maxAttempts",
+            "budget",
+            "budgetRatio",
+            "budgetFloor",
+            "id",
+            "probe",
+            "failBack",
             "tolerance");
 
     private final Subject at;

@@ -13,8 +13,23 @@ import net.bytebuddy.jar.asm.Opcodes;
 final class RedundantClass {
     private static final int MOST_REPLICAS = 15;
     private static final String OUTBOX = "Ldev/reknit/runtime/durable/Outbox;";
-    private static final List<String> NOT_OF_CLASSES =
-            List.of("from", "alternates", "weight", "slowStart", "timeout", "timeoutUnit", "delay", "delayUnit");
+    private static final List<String> NOT_OF_CLASSES = List.of(
+            "from",
+            "alternates",
+            "weight",
+            "slowStart",
+            "timeout",
+            "timeoutUnit",
+            "delay",
+            "delayUnit",
+            "rethrow",
+            "maxAttempts",
+            "budget",
+            "budgetRatio",
+            "budgetFloor",
+            "id",
+            "probe",
+            "failBack");
 
     /** How the annotations end by which containers fill fields. */
     private static final List<String> INJECTED = List.of("/Inject;", "/Autowired;", "/Resource;", "/annotation/Value;");

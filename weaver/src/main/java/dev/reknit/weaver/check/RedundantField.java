@@ -38,6 +38,7 @@ final class RedundantField {
         new PoolAttributes(at, problems).check();
         checkField();
         ProbeMethod.check(at, problems, field);
+        DeferredWork.warnOfPool(at, problems, Type.getType(field.descriptor()));
         if (from.isEmpty()) {
             error("names nothing; name the field or method without parameters that gives the instances");
         } else if (from.equals(field.name())) {

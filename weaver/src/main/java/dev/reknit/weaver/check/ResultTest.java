@@ -79,7 +79,10 @@ final class ResultTest {
             error(
                     allowed(),
                     "takes " + parameter(test).display() + ", but the result of " + method.display() + " is "
-                            + result.display());
+                            + result.display()
+                            + (at.types().is(test.parameters()[0].getInternalName(), "java/lang/Throwable")
+                                    ? "; name a predicate on exceptions in @Classify(retryIf)"
+                                    : ""));
         }
         if (method.isStatic() && !test.isStatic()) {
             error(allowed(), "is not static, but " + method.display() + " is; declare it static");

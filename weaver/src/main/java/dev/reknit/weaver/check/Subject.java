@@ -78,6 +78,13 @@ public record Subject(
                 && new Declarations(type, index).find(method, descriptor).isPresent();
     }
 
+    /** Returns whether an annotation applies to the method, and gives an attribute a value. */
+    boolean declares(String descriptor, String attribute, Object value) {
+        Declarations declarations = new Declarations(type, index);
+        Declarations.Found found = declarations.find(guarded(), descriptor).orElse(declarations.onClass(descriptor));
+        return found != null && value.equals(found.annotation().values().get(attribute));
+    }
+
     /** What annotations of a method are held against; there is none on a field or a class. */
     MethodModel guarded() {
         return Objects.requireNonNull(method, "not on a method");

@@ -92,6 +92,11 @@ public final class Declarations {
         return Optional.ofNullable(found);
     }
 
+    /** Returns the annotation that the class itself bears or carries; null if there is none. */
+    public @Nullable Found onClass(String descriptor) {
+        return on(type, null, type.annotations(), descriptor);
+    }
+
     /** The annotation of a descriptor on the nearest method that has one, of those that a method overrides. */
     public Optional<Found> findOnOverridden(MethodModel method, String descriptor) {
         if (method.isStatic() || method.has(Opcodes.ACC_PRIVATE)) {

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.rewrite;
 
 import dev.reknit.runtime.Admission;
+import dev.reknit.weaver.select.MethodPlan;
 import java.util.ArrayList;
 import java.util.List;
 import net.bytebuddy.jar.asm.Label;
@@ -30,11 +31,14 @@ final class AttemptsWrapper {
     private final Constant gate;
     private final int[] tickets;
     private final int way;
+    private final boolean passesResult;
 
     /** The locals of the way and the tickets, as frames have them. */
     private final List<Object> passed = new ArrayList<>();
 
-    private AttemptsWrapper(Emitter emit, String owner, Constant gate, int slots) {
+    private AttemptsWrapper(Emitter emit, String owner, Constant gate, MethodPlan method) {
+        int slots = method.slots();
+        this.passesResult = method.classifiesResults();
         this.emit = emit;
         this.code = emit.code();
         this.owner = owner;
@@ -49,13 +53,13 @@ final class AttemptsWrapper {
     }
 
     /** Attempts of a method that the caller waits for. */
-    static void attempts(Emitter emit, String owner, Constant gate, int slots, String inner) {
-        new AttemptsWrapper(emit, owner, gate, slots).attempts(inner);
+    static void attempts(Emitter emit, String owner, Constant gate, MethodPlan method, String inner) {
+        new AttemptsWrapper(emit, owner, gate, method).attempts(inner);
     }
 
     /** Attempts of a method that returns a stage. */
-    static void stages(Emitter emit, String owner, Constant gate, int slots, String inner) {
-        new AttemptsWrapper(emit, owner, gate, slots).stages(inner);
+    static void stages(Emitter emit, String owner, Constant gate, MethodPlan method, String inner) {
+        new AttemptsWrapper(emit, owner, gate, method).stages(inner);
     }
 
     private void attempts(String inner) {
@@ -84,7 +88,7 @@ final class AttemptsWrapper {
         look(result);
         code.visitVarInsn(Opcodes.ALOAD, run);
         code.visitJumpInsn(Opcodes.IFNONNULL, tell);
-        leave(concat(locals, emit.resultFrame()), tell);
+        leave(concat(locals, emit.resultFrame()), result, tell);
         emit.returnResult(result);
 
         code.visitLabel(tell);
@@ -148,7 +152,7 @@ final class AttemptsWrapper {
         code.visitVarInsn(Opcodes.ALOAD, result);
         code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "succeededAlready", "(Ljava/lang/Object;)Z", false);
         code.visitJumpInsn(Opcodes.IFEQ, follow);
-        leave(concat(passed, emit.resultFrame()), follow);
+        leave(concat(passed, emit.resultFrame()), result, follow);
         emit.returnResult(result);
 
         code.visitLabel(follow);
@@ -238,7 +242,7 @@ final class AttemptsWrapper {
     }
 
     /** Leaves, innermost first; goes elsewhere if a policy wants its layer asked. */
-    private void leave(List<Object> locals, Label elsewhere) {
+    private void leave(List<Object> locals, int result, Label elsewhere) {
         if (tickets.length == 0) {
             tellOfSuccess(locals);
             return;
@@ -253,11 +257,14 @@ final class AttemptsWrapper {
             code.visitVarInsn(Opcodes.LLOAD, tickets[slot]);
             emit.loadSelf();
             emit.loadKey();
+            if (passesResult) {
+                emit.loadBoxedResult(result);
+            }
             code.visitMethodInsn(
                     Opcodes.INVOKEINTERFACE,
                     Names.ADMISSION,
                     "leave",
-                    "(JLjava/lang/Object;Ljava/lang/Object;)Z",
+                    "(J" + "Ljava/lang/Object;".repeat(passesResult ? 3 : 2) + ")Z",
                     true);
             code.visitJumpInsn(Opcodes.IFEQ, elsewhere);
             code.visitLabel(left);

@@ -302,9 +302,9 @@ public final class ClassRewriter extends ClassVisitor {
         Emitter emit = emitter(method, code);
         Constant gate = Objects.requireNonNull(gates.get(key(method.method())));
         if (method.method().isAsynchronous()) {
-            AttemptsWrapper.stages(emit, type.name(), gate, method.slots(), inner);
+            AttemptsWrapper.stages(emit, type.name(), gate, method, inner);
         } else {
-            AttemptsWrapper.attempts(emit, type.name(), gate, method.slots(), inner);
+            AttemptsWrapper.attempts(emit, type.name(), gate, method, inner);
         }
         return emit;
     }

@@ -50,7 +50,8 @@ final class WrittenGuards {
             if (attempts && each.source() == Applied.Source.CLASS) {
                 ofClass.add(name);
             }
-            if (!each.isOn(method.method()) && (attempts || each.source() == Applied.Source.METHOD)) {
+            if (!each.isOn(method.method())
+                    && (each.guard().tier() != PolicyAnnotation.Tier.STATE || each.source() == Applied.Source.METHOD)) {
                 all.add(each.values().written());
             }
         }

@@ -41,7 +41,7 @@ public final class Configured {
     private static final String NAMED = "Ldev/reknit/Configured;";
 
     private static final Policies POLICIES = Policies.of(Stream.of(PolicyAnnotation.values())
-            .filter(each -> each.tier() == PolicyAnnotation.Tier.ATTEMPTS)
+            .filter(each -> each.tier() != PolicyAnnotation.Tier.STATE)
             .map(PolicyAnnotation::annotation)
             .toList());
 
@@ -110,7 +110,7 @@ public final class Configured {
         }
         for (MethodPlan each : plan.methods()) {
             for (Applied applied : each.applied()) {
-                if (applied.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS) {
+                if (applied.guard().tier() != PolicyAnnotation.Tier.STATE) {
                     check(plan.type(), each.method(), applied, index, found);
                 }
             }
@@ -146,7 +146,7 @@ public final class Configured {
 
     /** By attribute, what is set for a policy of a method; what is wrong with it is a problem of the plan. */
     public Map<String, Value> values(ClassModel type, MethodModel method, Applied applied, ClassIndex index) {
-        if (settings.isEmpty() || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS) {
+        if (settings.isEmpty() || applied.guard().tier() == PolicyAnnotation.Tier.STATE) {
             return Map.of();
         }
         Map<String, Setting> set = settings(type, method, applied);

@@ -18,6 +18,12 @@ record ConfiguredKey(Setting setting, Key key) {
     /** Holds the key against the class; adds what is wrong. */
     void check(ClassPlan plan, List<Problem> found) {
         ClassModel type = plan.type();
+        if (key.mayNamePool()
+                && type.field(key.method())
+                        .flatMap(each -> each.annotation(PolicyAnnotation.REDUNDANT.descriptor()))
+                        .isPresent()) {
+            return;
+        }
         List<MethodModel> named = type.methods().stream()
                 .filter(each -> key.method().isEmpty() || each.name().equals(key.method()))
                 .toList();
@@ -57,6 +63,7 @@ record ConfiguredKey(Setting setting, Key key) {
         PolicyAnnotation guard = Configured.guard(key.policy());
         boolean ofClassAlone = key.method().isEmpty() && !key.attribute().equals(Key.ENABLED);
         return guard == null
+                || guard.tier() == PolicyAnnotation.Tier.QUALIFIER
                 || plan.type().annotation(guard.descriptor()).isPresent()
                 || !"java/lang/Object".equals(plan.type().superName())
                 || plan.methods().stream()

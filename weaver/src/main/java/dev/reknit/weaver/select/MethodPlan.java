@@ -3,6 +3,7 @@ package dev.reknit.weaver.select;
 import dev.reknit.runtime.Way;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
 
     /** How many policies a call is to pass on its way in. Where a configuration adds one, it takes the detour. */
     public int slots() {
-        int slots = 0;
+        int slots = classifiesResults() ? 1 : 0;
         for (Applied each : applied) {
             if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS && admits(each)) {
                 slots++;
@@ -77,7 +78,29 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
 
     /** Whether a policy looks at the result. */
     public boolean testsResult() {
-        return isGiven(PolicyAnnotation.RETRY, "on") || isGiven(PolicyAnnotation.REDUNDANT, "accept");
+        return classifiesResults()
+                || isGiven(PolicyAnnotation.RETRY, "on")
+                || isGiven(PolicyAnnotation.REDUNDANT, "accept");
+    }
+
+    /** Returns whether the admissions get the result, so that the runtime can classify it. */
+    public boolean classifiesResults() {
+        return applied(PolicyAnnotation.CLASSIFY) != null
+                && !method.descriptor().endsWith(")V");
+    }
+
+    /** Drops the qualifiers if there is no policy that they could qualify. */
+    static List<Applied> effective(List<Applied> applied) {
+        List<Applied> rest = new ArrayList<>();
+        for (Applied each : applied) {
+            if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS) {
+                return applied;
+            }
+            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
+                rest.add(each);
+            }
+        }
+        return rest;
     }
 
     private boolean isGiven(PolicyAnnotation guard, String attribute) {

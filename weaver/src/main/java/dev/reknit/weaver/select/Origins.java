@@ -42,6 +42,14 @@ final class Origins {
                         .orElse(null);
     }
 
+    /** Finds a qualifier, which a class also passes to its private and static methods; null if there is none. */
+    @Nullable
+    Applied findQualifier(PolicyAnnotation guard, MethodModel method) {
+        Applied found = find(guard, method);
+        Declarations.Found ofClass = found == null ? declarations.onClass(guard.descriptor()) : null;
+        return ofClass == null ? found : applied(guard, ofClass, false);
+    }
+
     /** An annotation that does not hold for a method, though one that it overrides has it; null if there is none. */
     @Nullable
     Applied findOnOverridden(PolicyAnnotation guard, MethodModel method) {
@@ -57,11 +65,11 @@ final class Origins {
         ClassModel face = index.annotated(lambda.type()).orElse(null);
         Declarations of = face == null ? null : new Declarations(face, index);
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
-            if (of != null && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {
+            if (of != null && guard.tier() != PolicyAnnotation.Tier.STATE) {
                 of.find(lambda, guard.descriptor()).ifPresent(each -> applied.add(applied(guard, each, false)));
             }
         }
-        return applied;
+        return MethodPlan.effective(applied);
     }
 
     private Applied applied(PolicyAnnotation guard, Declarations.Found found, boolean ofMethod) {

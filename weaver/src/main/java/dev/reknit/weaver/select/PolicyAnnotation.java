@@ -5,8 +5,10 @@ import dev.reknit.BackedUp;
 import dev.reknit.Bulkhead;
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Classify;
 import dev.reknit.Fallback;
 import dev.reknit.Hedge;
+import dev.reknit.Idempotent;
 import dev.reknit.Journaled;
 import dev.reknit.LeaderOnly;
 import dev.reknit.Locked;
@@ -46,14 +48,20 @@ public enum PolicyAnnotation {
     /** {@link Journaled}. */
     JOURNALED(Journaled.class, Tier.STATE, false, false),
     /** {@link Atomic}. */
-    ATOMIC(Atomic.class, Tier.STATE, false, false);
+    ATOMIC(Atomic.class, Tier.STATE, false, false),
+    /** {@link Classify}. */
+    CLASSIFY(Classify.class, Tier.QUALIFIER, true, true),
+    /** {@link Idempotent}. */
+    IDEMPOTENT(Idempotent.class, Tier.QUALIFIER, true, true);
 
     /** What a policy is about; each tier that a method has is a method of its own in the woven class. */
     public enum Tier {
         /** Whether and when an attempt is made. */
         ATTEMPTS,
         /** What becomes of the object's state in an attempt. */
-        STATE
+        STATE,
+        /** Settings that the policies about attempts share. They need no method, and are dropped without those. */
+        QUALIFIER
     }
 
     private final Class<? extends Annotation> annotation;

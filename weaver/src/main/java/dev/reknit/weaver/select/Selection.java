@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.Classify;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
@@ -231,6 +232,7 @@ public final class Selection {
             }
             whole &= own || origins.isElsewhere(each);
         }
+        acting = MethodPlan.effective(acting);
         if (whole && !acting.isEmpty()) {
             warnOfCallerQuestions(method, acting.get(0));
             methods.add(plan(method, acting));
@@ -360,10 +362,14 @@ public final class Selection {
                 applied.add(merged);
             }
         }
-        return applied;
+        return MethodPlan.effective(applied);
     }
 
     private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) {
+        if (guard.tier() == PolicyAnnotation.Tier.QUALIFIER) {
+            Applied qualifier = origins.findQualifier(guard, method);
+            return qualifier == null ? null : marks.read(method, qualifier);
+        }
         if (guard.tier() == PolicyAnnotation.Tier.STATE && !origins.isOn(method, guard)) {
             return isCoveredByClass(method)
                             && guard == PolicyAnnotation.CHECKPOINTED
@@ -439,9 +445,10 @@ public final class Selection {
     private void look(FieldModel field) {
         look(FormerNames.class, field.annotations(), field);
         look(Key.class, field.annotations(), field);
+        look(Classify.class, field.annotations(), field);
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             Optional<AnnotationModel> own = field.annotation(guard.descriptor());
-            if (own.isPresent() && guard.onField()) {
+            if (own.isPresent() && guard.onField() && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {
                 Applied applied = applied(guard, own.get(), Applied.Source.FIELD);
                 Problems found = new Problems();
                 Checks.check(new Subject(type, null, field, applied.values(), index), found);

@@ -49,6 +49,7 @@ class CasesTest {
             "LockedCases",
             "ScopeCases",
             "BackedUpCases",
+            "ClassifyCases",
             "ReplicatedCases");
 
     /** Attributes for which there is no rule, and why. */
@@ -57,6 +58,8 @@ class CasesTest {
             "Checkpointed.journal",
             "Checkpointed.onDivergence",
             "CircuitBreaker.window",
+            "Classify.causes",
+            "Classify.closeDiscarded",
             "Hedge.budget",
             "Journaled.arguments",
             "Journaled.durability",
@@ -135,8 +138,12 @@ class CasesTest {
     }
 
     /** Annotations that mean something only to others, which hold them to their rules. */
-    private static final Set<String> MARKS =
-            Set.of("dev.reknit.AfterRecovery", "dev.reknit.Configured", "dev.reknit.InUnit", "dev.reknit.Probe");
+    private static final Set<String> MARKS = Set.of(
+            "dev.reknit.AfterRecovery",
+            "dev.reknit.Configured",
+            "dev.reknit.Idempotent",
+            "dev.reknit.InUnit",
+            "dev.reknit.Probe");
 
     @Test
     void every_annotation_has_rules() throws Exception {

@@ -29,6 +29,8 @@ class FailureListsTest {
                 "TIMEOUT",
                 "BULKHEAD",
                 "HEDGE",
+                "CLASSIFY",
+                "IDEMPOTENT",
                 "JOURNALED"
             })
     void defaults_areInOrder(PolicyAnnotation guard) throws NoSuchMethodException {

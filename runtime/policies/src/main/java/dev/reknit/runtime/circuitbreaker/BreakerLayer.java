@@ -32,7 +32,7 @@ final class BreakerLayer implements Layer {
     @Override
     public long after() {
         if (isIn()) {
-            policy.ended(breaker, ticket, run.failure());
+            policy.ended(breaker, ticket, run);
             ticket = Admission.LEFT;
         }
         return PASS;

@@ -132,8 +132,10 @@ final class BreakerPolicy implements Policy {
     }
 
     /** An attempt has ended for which there was a layer. */
-    void ended(Breaker breaker, long ticket, @Nullable Throwable failure) {
-        boolean failed = failure != null && failures.matches(failure);
+    void ended(Breaker breaker, long ticket, Run run) {
+        Throwable failure = run.failure();
+        boolean failed = (failure == null || run.classification().matches(failures, failure))
+                && run.verdict().failure();
         meters.ended(!failed);
         breaker.ended(ticket, failed, clock());
     }

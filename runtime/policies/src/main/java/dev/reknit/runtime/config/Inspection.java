@@ -1,5 +1,6 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.Redundant;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -63,9 +64,15 @@ final class Inspection {
      * @throws IllegalArgumentException if there is no such method, or the policy is not on it
      */
     static void check(Key key, Class<?> type, Policies policies) {
+        if (key.mayNamePool()
+                && Stream.of(type.getDeclaredFields())
+                        .anyMatch(each ->
+                                each.getName().equals(key.method()) && each.isAnnotationPresent(Redundant.class))) {
+            return;
+        }
         Set<String> ofGuard = GUARDS.get(type).get(key.method());
         if (ofGuard != null) {
-            if (!key.policy().isEmpty() && !ofGuard.contains(key.policy())) {
+            if (!key.policy().isEmpty() && !Policies.isQualifier(key.policy()) && !ofGuard.contains(key.policy())) {
                 throw new IllegalArgumentException("the guard " + type.getName() + "." + key.method() + " has no "
                         + key.policy() + "; it has: " + String.join(", ", new TreeSet<>(ofGuard)));
             }
@@ -98,7 +105,7 @@ final class Inspection {
             throw new IllegalArgumentException(type.getName() + " has no method " + key.method() + key.parameters()
                     + "; it has: " + overloads(named));
         }
-        if (!key.policy().isEmpty()) {
+        if (!key.policy().isEmpty() && !Policies.isQualifier(key.policy())) {
             checkPolicy(key, type, meant, policies);
         }
     }

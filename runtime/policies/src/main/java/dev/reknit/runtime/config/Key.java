@@ -215,4 +215,9 @@ public record Key(String type, String method, String parameters, String policy, 
                 && (method.isEmpty() || method.equals(target.method()))
                 && (parameters.isEmpty() || parameters.equals(target.parameters()));
     }
+
+    /** Returns whether this key would be valid if its method were a {@code @Redundant} field. */
+    public boolean mayNamePool() {
+        return parameters.isEmpty() && (policy.isEmpty() || policy.equals("Redundant") || Policies.isQualifier(policy));
+    }
 }

@@ -151,6 +151,24 @@ public final class Overrides {
                 name -> changes.containsKey(name) || explicit.get().contains(name));
     }
 
+    /** Returns whether a key that names this method or its class sets an attribute of an annotation. */
+    public boolean isNamedFor(Class<? extends Annotation> type) {
+        return !settings.isEmpty()
+                && Arrays.stream(type.getDeclaredMethods())
+                        .map(each -> target.keys(type.getSimpleName(), each.getName(), true))
+                        .anyMatch(keys -> settings.find(keys.subList(0, keys.size() - 1)) != null);
+    }
+
+    /** Returns an annotation that only the configuration gives; null if it sets no attribute. */
+    public <A extends Annotation> @Nullable A unwritten(Class<A> type) {
+        if (settings.isEmpty()) {
+            return null;
+        }
+        A defaults = SyntheticAnnotation.of(type, Map.of());
+        A configured = apply(defaults, false, Set::of);
+        return configured == defaults ? null : configured;
+    }
+
     private <A extends Annotation> A withDefaults(A annotation, Predicate<String> isSet) {
         Class<? extends Annotation> type = annotation.annotationType();
         Defaults defaults = new Defaults(type, configuration, isSet, key -> settings.find(List.of(key)));

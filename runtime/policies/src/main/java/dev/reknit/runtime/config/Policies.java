@@ -1,9 +1,12 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.Classify;
+import dev.reknit.Idempotent;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +18,9 @@ import java.util.stream.Stream;
  * @hidden Internal; not part of the API.
  */
 public final class Policies {
+    /** The annotations that qualify the policies of a method. They can be configured where they are not written. */
+    public static final List<Class<? extends Annotation>> QUALIFIERS = List.of(Classify.class, Idempotent.class);
+
     private final SortedMap<String, Class<? extends Annotation>> byName = new TreeMap<>();
     private final Holding holding;
 
@@ -65,6 +71,11 @@ public final class Policies {
     /** All of them by name, in the order of the alphabet. Unmodifiable. */
     public SortedMap<String, Class<? extends Annotation>> all() {
         return Collections.unmodifiableSortedMap(byName);
+    }
+
+    /** Returns whether a name is that of one of the {@link #QUALIFIERS}. */
+    public static boolean isQualifier(String name) {
+        return name.equals("Classify") || name.equals("Idempotent");
     }
 
     boolean has(String name) {

@@ -31,6 +31,11 @@ public record Target(List<String> types, String method, String parameters) {
         return new Target(List.of(owner.getName()), name, "()");
     }
 
+    /** Returns the target of a {@code @Redundant} field, which has no parameter list. */
+    public static Target ofField(Class<?> owner, String name) {
+        return new Target(List.of(owner.getName()), name, "");
+    }
+
     static String parameters(Method method) {
         return Stream.of(method.getParameterTypes()).map(Class::getTypeName).collect(Collectors.joining(",", "(", ")"));
     }
@@ -57,6 +62,9 @@ public record Target(List<String> types, String method, String parameters) {
         List<String> keys = new ArrayList<>();
         ofMethod(own, keys);
         ofMethod(Key.ENABLED, keys);
+        if (parameters.isEmpty() && !Policies.isQualifier(policy)) {
+            return keys; // A pool also routes calls, so only a switch that names it disables it.
+        }
         ofClass(own, keys);
         ofClass(Key.ENABLED, keys);
         ofConfiguration(configuration, own, keys);
@@ -67,6 +75,10 @@ public record Target(List<String> types, String method, String parameters) {
             keys.add(Key.NON_FALLBACK);
         }
         keys.add(Defaults.PREFIX + own);
+        if (Policies.isQualifier(policy)) {
+            // A policy that is enabled as an exception to a general switch still needs them.
+            keys.removeIf(each -> !each.endsWith(own));
+        }
         return keys;
     }
 

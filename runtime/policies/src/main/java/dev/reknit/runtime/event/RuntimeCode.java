@@ -36,6 +36,8 @@ public enum RuntimeCode implements Condition {
             "ratelimit", ERROR, "back end of shared rate limits is down, onOutage applies", "failure", ""),
     RATE_LIMIT_STORE_RECOVERED("ratelimit", INFO, "back end of shared rate limits has recovered", "", ""),
     RATE_LIMIT_CLEANUP_FAILED("ratelimit", WARN, "idle rate limit buckets not deleted", "table sqlState", ""),
+    CLASSIFIER_FAILED("plan", WARN, "classifier or predicate threw, outcome not classified", "at failure", ""),
+    RESULT_CLOSE_FAILED("plan", WARN, "discarded result could not be closed", "at resultType failure", ""),
     LOCK_ACQUIRED("lock", DEBUG, "lock acquired", "", ""),
     LEADERSHIP_ACQUIRED("lock", INFO, "leadership acquired", "", ""),
     LEADER_ELECTION_FAILED("lock", WARN, "leader election failed, this process does not lead", "failure", ""),
@@ -43,6 +45,10 @@ public enum RuntimeCode implements Condition {
     LEASE_RENEWAL_FAILED("lock", WARN, "lease not renewed, retrying", "failure", ""),
     LEASE_RELEASE_FAILED("lock", WARN, "lease not released, it will expire", "failure", ""),
     LEASE_LOST("lock", ERROR, "lease lost, its holder was interrupted", "reason", ""),
+    MEMBER_CREATION_FAILED(
+            "redundancy", WARN, "pool member not created, retrying at the next refresh", "source instance failure", ""),
+    MEMBER_CLOSE_FAILED("redundancy", WARN, "pool member could not be closed", "instance failure", ""),
+    POOL_ROUTING_CHANGED("redundancy", INFO, "pool routing changed by an operator", "at drained preferred", ""),
     INSTANCE_SYNCHRONIZED("redundancy", INFO, "instance state synchronized", "", ""),
     REPLICA_PROMOTED("redundancy", WARN, "standby promoted to primary", "", ""),
     REPLICA_CALL_NOT_REPLICATED(

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.fallback;
 
 import dev.reknit.Fallback;
+import dev.reknit.ResultRejectedException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.FailureMatcher;
@@ -73,13 +74,29 @@ final class FallbackPolicy implements Policy {
 
     private long after(Run run) throws Throwable {
         Throwable failure = run.failure();
-        if (failure == null) {
-            if (known != null && !ReadOnce.isReadOnce(run.value())) {
+        if (run.verdict().isAnswer()) {
+            if (failure == null && known != null && !ReadOnce.isReadOnce(run.value())) {
                 known.remember(run);
             }
             return Layer.PASS;
         }
-        return matcher.matches(failure) && !isAnsweredByLast(run, failure) ? answer(run, failure) : Layer.PASS;
+        if (failure == null) {
+            failure = new ResultRejectedException(
+                    run.method().site() + ": the result is classified as failed", run.value());
+        } else if (!run.classification().matches(matcher, failure)) {
+            return Layer.PASS;
+        }
+        run.trackResultsOf(failure);
+        if (isAnsweredByLast(run, failure)) {
+            return Layer.PASS;
+        }
+        for (Throwable each : run.classification().candidates(failure)) {
+            Fallbacks.Answer answer = fallbacks.forFailure(each);
+            if (answer != null) {
+                return answer(run, answer, each);
+            }
+        }
+        return Layer.PASS;
     }
 
     private boolean isAnsweredByLast(Run run, Throwable failure) {
@@ -96,11 +113,7 @@ final class FallbackPolicy implements Policy {
         return true;
     }
 
-    private long answer(Run run, Throwable failure) throws Throwable {
-        Fallbacks.Answer answer = fallbacks.forFailure(failure);
-        if (answer == null) {
-            return Layer.PASS;
-        }
+    private static long answer(Run run, Fallbacks.Answer answer, Throwable failure) throws Throwable {
         if (run.wants(FallbackUsed.class)) {
             run.publish(new FallbackUsed(run.method().site(), answer.name(), failure));
         }

@@ -5,7 +5,6 @@ import dev.reknit.Fallback;
 import dev.reknit.FallbackHandler;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guarded;
-import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.Run;
 import java.lang.reflect.Constructor;
@@ -64,11 +63,11 @@ final class Fallbacks {
 
     private static List<Candidate> methods(String name, Guarded method) {
         return method.answers("Fallback.fallbackMethod", name).stream()
-                .map(each -> new Candidate(each.failure(), call(name, each.body())))
+                .map(each -> new Candidate(each.failure(), call(name, each)))
                 .toList();
     }
 
-    private static Answer call(String name, Invoker fallback) {
+    private static Answer call(String name, Guarded.Answer fallback) {
         return new Answer() {
             @Override
             public String name() {
@@ -79,7 +78,10 @@ final class Fallbacks {
             public @Nullable Object give(Run run, Throwable failure) throws Throwable {
                 Object[] arguments = Arrays.copyOf(run.arguments(), run.arguments().length + 1);
                 arguments[arguments.length - 1] = failure;
-                return fallback.invoke(run.self(), arguments);
+                if (fallback.receivesFailure()) {
+                    run.handOver(failure);
+                }
+                return fallback.body().invoke(run.self(), arguments);
             }
         };
     }
@@ -96,6 +98,7 @@ final class Fallbacks {
             public @Nullable Object give(Run run, Throwable failure) throws Exception {
                 FallbackHandler<?> bean = bean(type);
                 FallbackHandler<?> handler = bean != null ? bean : own != null ? own : instance(type);
+                run.handOver(failure);
                 return handler.handle(new Failed(
                         run.method().method(),
                         run.self(),

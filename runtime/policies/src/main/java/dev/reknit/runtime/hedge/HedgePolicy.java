@@ -3,6 +3,7 @@ package dev.reknit.runtime.hedge;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Hedge;
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
@@ -107,7 +108,7 @@ final class HedgePolicy implements Policy {
 
     /** Whether a second attempt may be started; tells of it. */
     boolean mayStart(Run run, long waitedNanos) {
-        if (run.readsOnce() || !budget.withdraw(run.environment())) {
+        if (run.readsOnce() || !run.permits(Repeat.IF_IDEMPOTENT) || !budget.withdraw(run.environment())) {
             return false;
         }
         hedging.start();
@@ -115,6 +116,12 @@ final class HedgePolicy implements Policy {
             run.publish(new HedgeStarted(run.method().site(), waitedNanos));
         }
         return true;
+    }
+
+    /** Registers the outcome of an attempt, and returns whether it is an answer, which wins the race. */
+    static boolean wins(Run run, @Nullable Object value, @Nullable Throwable failure) {
+        run.track(value);
+        return run.classification().verdict(run.self(), value, failure).isAnswer();
     }
 
     HedgeMeters meters() {

@@ -46,26 +46,21 @@ final class Race {
             failure = thrown;
         }
         timer.cancel();
-        if (end()) {
-            policy.meters().ended(true);
-            policy.took(now() - startNanos);
-            policy.won(run);
-            return rival.join();
-        }
-        if (failure != null && isStarted()) {
-            return ofRival(failure);
+        boolean lost = end();
+        boolean answered = HedgePolicy.wins(run, value, failure);
+        if (lost || (!answered && isStarted() && !(failure instanceof InterruptedException))) {
+            return ofRival(value, failure);
         }
         if (isStarted()) {
             policy.meters().ended(false);
         } else {
             policy.meters().ended();
         }
-        if (failure != null) {
-            throw failure;
+        if (answered) {
+            policy.took(now() - startNanos);
         }
-        policy.took(now() - startNanos);
         rival.interrupt();
-        return value;
+        return outcome(value, failure);
     }
 
     private void startRival() {
@@ -77,7 +72,7 @@ final class Race {
             started = true;
         }
         rival.whenComplete((value, failure) -> {
-            if (failure == null) {
+            if (HedgePolicy.wins(run, value, failure)) {
                 win();
             }
         });
@@ -105,29 +100,40 @@ final class Race {
         return started;
     }
 
-    private @Nullable Object ofRival(Throwable failure) throws Throwable {
-        if (failure instanceof InterruptedException) {
-            policy.meters().ended(false);
-            rival.interrupt();
-            throw failure;
-        }
+    /** Waits for the rival. Its outcome replaces that of the caller's attempt if it is an answer. */
+    private @Nullable Object ofRival(@Nullable Object value, @Nullable Throwable failure) throws Throwable {
+        Object second = null;
+        Throwable secondFailure = null;
         try {
-            Object value = rival.get();
-            policy.meters().ended(true);
-            policy.took(now() - startNanos);
-            policy.won(run);
-            return value;
-        } catch (ExecutionException alsoFailed) {
-            policy.meters().ended(false);
-            Throwable cause = alsoFailed.getCause();
-            Suppressed.add(failure, cause == null ? alsoFailed : cause);
-            throw failure;
+            second = rival.get();
+        } catch (ExecutionException failed) {
+            secondFailure = failed.getCause() == null ? failed : failed.getCause();
         } catch (InterruptedException stop) {
             policy.meters().ended(false);
             rival.interrupt();
-            Suppressed.add(stop, failure);
+            if (failure != null) {
+                Suppressed.add(stop, failure);
+            }
             throw stop;
         }
+        boolean wins = HedgePolicy.wins(run, second, secondFailure);
+        policy.meters().ended(wins);
+        if (wins) {
+            policy.took(now() - startNanos);
+            policy.won(run);
+            return outcome(second, secondFailure);
+        }
+        if (failure != null && secondFailure != null) {
+            Suppressed.add(failure, secondFailure);
+        }
+        return outcome(value, failure);
+    }
+
+    private static @Nullable Object outcome(@Nullable Object value, @Nullable Throwable failure) throws Throwable {
+        if (failure != null) {
+            throw failure;
+        }
+        return value;
     }
 
     private long now() {

@@ -40,7 +40,7 @@ final class StageHedgeLayer implements Layer {
 
     @Override
     public long after() {
-        if (run.failure() == null) {
+        if (run.verdict().isAnswer()) {
             policy.took(now() - startNanos);
         }
         return PASS;

@@ -26,7 +26,9 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     private @Nullable CompletionStage<?> rival;
 
     private boolean starting;
-    private @Nullable Throwable failure;
+    private @Nullable Outcome failure;
+
+    private record Outcome(@Nullable Object value, @Nullable Throwable failure) {}
 
     StageRace(HedgePolicy policy, Run run, CompletionStage<?> first) {
         this.policy = policy;
@@ -75,8 +77,9 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     /** One of the two has ended. */
     private void ended(CompletionStage<?> stage, @Nullable Object value, @Nullable Throwable thrown) {
         stopTimer();
-        if (thrown == null) {
-            if (complete(value)) {
+        Outcome own = new Outcome(value, thrown == null ? null : Stages.unwrapped(thrown));
+        if (HedgePolicy.wins(run, value, own.failure())) {
+            if (completeWith(own)) {
                 count(stage != first);
                 if (stage != first) {
                     policy.won(run);
@@ -85,8 +88,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
             }
             return;
         }
-        Throwable own = Stages.unwrapped(thrown);
-        Throwable earlier;
+        Outcome earlier;
         synchronized (this) {
             earlier = failure;
             failure = earlier == null ? own : earlier;
@@ -94,12 +96,16 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
                 return; // the other decides
             }
         }
-        if (earlier != null) {
-            Suppressed.add(earlier, own);
+        if (earlier != null && earlier.failure() != null && own.failure() != null) {
+            Suppressed.add(earlier.failure(), own.failure());
         }
-        if (completeExceptionally(earlier == null ? own : earlier)) {
+        if (completeWith(earlier == null ? own : earlier)) {
             count(false);
         }
+    }
+
+    private boolean completeWith(Outcome outcome) {
+        return outcome.failure() == null ? complete(outcome.value()) : completeExceptionally(outcome.failure());
     }
 
     private void count(boolean byRival) {

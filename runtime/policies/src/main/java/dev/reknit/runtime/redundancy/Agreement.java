@@ -1,8 +1,12 @@
 package dev.reknit.runtime.redundancy;
 
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -22,27 +26,47 @@ record Agreement(@Nullable OwnerMethod method, double tolerance, BiPredicate<Obj
         if (own != null && own.takes(one, other)) {
             return Boolean.TRUE.equals(own.call(owner, one, other));
         }
-        return (tolerance > 0 && areNear(one, other))
-                || Objects.deepEquals(one, other)
-                || (one != null && other != null && alike.test(one, other));
+        return Objects.deepEquals(one, other)
+                || (one != null && other != null && alike.test(one, other))
+                || areNear(one, other);
     }
 
-    /** A double cannot tell large whole numbers apart. */
+    /** Compares numbers, also within arrays, lists, maps and optionals. */
     private boolean areNear(@Nullable Object one, @Nullable Object other) {
-        if (one instanceof double[] some && other instanceof double[] others) {
-            return some.length == others.length
-                    && IntStream.range(0, some.length).allMatch(i -> areNear(some[i], others[i]));
+        if (one == null || other == null || one.equals(other)) {
+            return Objects.equals(one, other);
         }
-        if (!(one instanceof Number a && other instanceof Number b)) {
-            return false;
+        if (one instanceof Number a && other instanceof Number b) {
+            return differLittle(a, b);
         }
+        if (one instanceof List<?> a && other instanceof List<?> b) {
+            return areNear(a.toArray(), b.toArray());
+        }
+        if (one instanceof Optional<?> a && other instanceof Optional<?> b) {
+            return areNear(a.orElse(null), b.orElse(null));
+        }
+        if (one instanceof Map<?, ?> a && other instanceof Map<?, ?> b) {
+            return a.keySet().equals(b.keySet())
+                    && a.keySet().stream().allMatch(key -> areNear(a.get(key), b.get(key)));
+        }
+        // Bytes are data, not measurements.
+        return one.getClass().isArray()
+                && other.getClass().isArray()
+                && !(one instanceof byte[])
+                && Array.getLength(one) == Array.getLength(other)
+                && IntStream.range(0, Array.getLength(one))
+                        .allMatch(i -> areNear(Array.get(one, i), Array.get(other, i)));
+    }
+
+    /** A double cannot distinguish large integers. */
+    private boolean differLittle(Number a, Number b) {
         return isExact(a) && isExact(b)
                 ? new BigDecimal(a.toString())
                                 .subtract(new BigDecimal(b.toString()))
                                 .abs()
-                                .doubleValue()
-                        <= tolerance
-                : Math.abs(a.doubleValue() - b.doubleValue()) <= tolerance;
+                                .compareTo(BigDecimal.valueOf(tolerance))
+                        <= 0
+                : tolerance > 0 && Math.abs(a.doubleValue() - b.doubleValue()) <= tolerance;
     }
 
     private static boolean isExact(Number number) {

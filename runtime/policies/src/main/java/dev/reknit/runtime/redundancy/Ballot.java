@@ -3,9 +3,10 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.NoMajorityException;
 import dev.reknit.NoMajorityException.Answer;
 import dev.reknit.runtime.event.Fields;
-import dev.reknit.runtime.redundancy.Failover.Choice;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,12 @@ final class Ballot {
             if (failure != null) {
                 return Fields.describe(failure);
             }
-            return value == null ? "null" : InstanceName.shortened(value);
+            try {
+                String within = Arrays.deepToString(new Object[] {value});
+                return MemberId.abbreviate(within.substring(1, within.length() - 1));
+            } catch (Throwable broken) {
+                return Objects.requireNonNull(value).getClass().getName();
+            }
         }
     }
 

@@ -2,12 +2,14 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Strategy;
 import dev.reknit.TimeoutException;
+import dev.reknit.Verdict;
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.event.InstanceEvent;
-import dev.reknit.runtime.redundancy.Failover.Choice;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.time.Duration;
@@ -26,8 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that may ask several instances at a time, or leave one that does not answer. It is the stage that the caller
- * gets, or waits for. Attempts of a caller that waits are made on other threads, since only those can be left.
+ * The attempt of a {@link PoolCall} that may ask several instances at a time, or leave one that does not answer.
+ * Attempts of a caller that waits are made on other threads, since only those can be left.
  *
  * <p>Attempts end, and timers fire, on any thread. What follows from that is decided by one thread at a time, in the order of arrival:
  * who comes while another decides leaves the step in a queue. So decisions need no lock, and may ask code of the
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final Failover failover;
+    private final Run run;
     private final FieldPlan plan;
     private final Environment environment;
     private final CapturedContext carried;
@@ -57,11 +60,12 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         void run() throws Throwable;
     }
 
-    ConcurrentCall(Failover failover) {
+    ConcurrentCall(Failover failover, Run run) {
+        this.run = run;
         this.failover = failover;
         this.plan = failover.plan();
         this.environment = failover.environment();
-        this.carried = failover.carried();
+        this.carried = run.carried();
         this.election = plan.strategy() == Strategy.VOTE ? new Election(failover, this) : null;
     }
 
@@ -71,7 +75,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             if (election != null) {
                 election.begin();
             } else {
-                begin(failover.next());
+                begin(failover.first());
             }
         });
         return this;
@@ -99,7 +103,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
         if (completeExceptionally(new CancellationException())) {
-            decide(this::leaveAll);
+            decide(() -> {
+                running.forEach(each -> failover.abandoned(each.choice));
+                leaveAll();
+            });
         }
         return isCancelled();
     }
@@ -238,35 +245,42 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     }
 
     private void ended(Attempt attempt, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
-        if (!attempt.settle()) {
-            return;
-        }
-        Throwable failure = thrown;
-        Fault fault = Fault.THREW;
-        if (failure == null) {
-            failure = failover.wrong(attempt.choice, value);
-            fault = Fault.WRONG;
-        }
-        if (election != null) {
-            election.ended(attempt.choice, value, failure, fault);
-        } else if (failure != null) {
-            goOver(attempt, fault, failure);
-        } else {
-            failover.succeeded(attempt.choice);
-            succeed(value);
-            leaveAll();
+        try {
+            if (attempt.settle()) {
+                judge(attempt, value, failover.assess(attempt.choice, value, thrown));
+            }
+        } finally {
+            // Last, because a late vote must be compared before it is closed.
+            run.track(value);
         }
     }
 
-    private void goOver(Attempt attempt, Fault fault, Throwable failure) throws Throwable {
-        failover.failed(attempt.choice, fault, failure, false);
-        Choice next = failover.nextIfAny();
-        if (next != null) {
-            failover.tellOfFailover(next);
-            begin(next);
-        } else if (running.isEmpty()) {
-            throw failover.exhausted();
+    private void judge(Attempt attempt, @Nullable Object value, @Nullable FailedAttempt failed) throws Throwable {
+        if (election != null) {
+            election.ended(attempt.choice, value, failed);
+        } else if (failed == null) {
+            failover.succeeded(attempt.choice);
+            succeed(value);
+            leaveAll();
+        } else if (!failover.failed(attempt.choice, failed, false)) {
+            succeed(failover.deliver(failed));
+            leaveAll();
+        } else {
+            Choice next = failover.next();
+            if (next != null) {
+                failover.reportFailover(next);
+                begin(next);
+            } else if (running.isEmpty()) {
+                succeed(failover.giveUp());
+            }
         }
+    }
+
+    /** Invokes a member, and starts the work of an asynchronous result. */
+    @Nullable
+    Object start(Choice choice) throws Throwable {
+        Object result = failover.invoke(choice);
+        return failover.target().asynchronous() ? run.staged(result) : result;
     }
 
     /** An instance has taken as long as it may. */
@@ -279,19 +293,18 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                         + Nanos.text(limitNanos) + "; raise Redundant."
                         + (limitNanos == plan.timeoutNanos() ? "timeout" : "delay") + " if that is normal",
                 Duration.ofNanos(limitNanos));
-        if (election != null) {
-            election.ended(attempt.choice, null, failure, Fault.HUNG);
-        } else {
-            goOver(attempt, Fault.HUNG, failure);
-        }
+        judge(attempt, null, new FailedAttempt(Fault.HUNG, failure, Verdict.TRANSIENT, null));
     }
 
     /** An instance takes long, so another is asked as well. */
     private void slow(Attempt attempt) {
-        if (attempt.settled || over || failover.target().consumes()) {
+        if (attempt.settled
+                || over
+                || failover.target().consumes()
+                || !failover.permits(Repeat.IF_IDEMPOTENT, attempt.choice)) {
             return;
         }
-        Choice next = failover.nextIfAny();
+        Choice next = failover.next();
         if (next != null) {
             if (environment.wants(InstanceEvent.Slow.class)) {
                 environment.publish(new InstanceEvent.Slow(
@@ -338,6 +351,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
 
         private void begin() {
             if (left) {
+                choice.ended();
                 return;
             }
             beganNanos = now();
@@ -349,13 +363,16 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             if (plan.strategy() == Strategy.FASTEST) {
                 after(plan.delayNanos(), () -> slow(this));
             }
+            if (election == null && failover.target().asynchronous()) {
+                keep(failover.watchDeadline(choice));
+            }
             CompletionStage<?> own = call();
             stage = own;
             if (left) {
                 callOff(own);
             }
             own.whenComplete((value, failure) -> {
-                choice.ended();
+                choice.endAfter(run.rest(value));
                 decide(() -> ended(this, value, failure == null ? null : Stages.unwrapped(failure)));
             });
         }
@@ -367,7 +384,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 return attempt;
             }
             try {
-                Object result = carried.run(() -> failover.invoke(choice));
+                Object result = carried.run(() -> start(choice));
                 return result instanceof CompletionStage<?> own ? own : completedFuture(result);
             } catch (Throwable thrown) {
                 return failedFuture(thrown);
@@ -379,7 +396,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
 
         private void after(long nanos, Step step) {
-            Cancellable timer = environment.scheduler().schedule(nanos, () -> decide(step));
+            keep(environment.scheduler().schedule(nanos, () -> decide(step)));
+        }
+
+        private void keep(Cancellable timer) {
             synchronized (timers) {
                 timers.add(timer);
             }
@@ -393,7 +413,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             settled = true;
             running.remove(this);
             if (begun) {
-                choice.took(now() - beganNanos, now());
+                choice.record().took(now() - beganNanos, now());
             }
             synchronized (timers) {
                 timers.forEach(Cancellable::cancel);

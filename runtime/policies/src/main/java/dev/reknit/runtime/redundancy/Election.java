@@ -2,11 +2,12 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.TimeoutException;
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.CapturedContext;
+import dev.reknit.runtime.DeferredResult;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.redundancy.Ballot.Vote;
 import dev.reknit.runtime.redundancy.ConcurrentCall.Attempt;
-import dev.reknit.runtime.redundancy.Failover.Choice;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -56,8 +57,19 @@ final class Election {
                     plan.site() + ": " + failover.target().name()
                             + " takes a stream or a buffer, which voters cannot share; let it take an array, a Path or a Supplier");
         }
+        DeferredResult<?> deferred = failover.target().path().deferred();
+        if (deferred != null && !deferred.givesOneValue()) {
+            throw new RefusedCallException(
+                    plan.site() + ": " + failover.target().name()
+                            + " returns a stream, of which a vote could compare only the first element; return a list");
+        }
         StateTransfer transfer = Lockstep.transfer(failover.roster().instances(), failover.environment());
         if (transfer == null) {
+            if (!failover.permits(Repeat.IF_IDEMPOTENT, failover.choice(0))) {
+                throw new RefusedCallException(
+                        plan.site() + ": " + failover.target().name()
+                                + " is not idempotent, and a vote would execute it on every instance; use another strategy");
+            }
             ask(failover.nextAll());
             return;
         }
@@ -140,7 +152,7 @@ final class Election {
             return;
         }
         if (agreeing.isEmpty()) {
-            failover.lockstep().disagreed(failover, made);
+            failover.lockstep().disagreed(failover, call, made);
         } else {
             failover.lockstep().agreed(failover.roster(), agreeing);
         }
@@ -157,22 +169,27 @@ final class Election {
     }
 
     /** An instance has answered, failed or taken too long. */
-    void ended(Choice choice, @Nullable Object value, @Nullable Throwable failure, Fault fault) throws Throwable {
+    void ended(Choice choice, @Nullable Object value, @Nullable FailedAttempt failed) throws Throwable {
         Ballot votes = ballot;
         if (votes == null) {
             return;
         }
         // A failure that would reach the caller at once is an answer like any other.
-        if (failure == null || !plan.rule().leadsOn(fault, failure, false)) {
-            Vote vote = new Vote(choice, failover.weight(choice.index()), value, failure);
+        if (failed == null || plan.rule().passesOn(failover.target().classification(), failed)) {
+            Vote vote =
+                    new Vote(choice, failover.weight(choice.index()), value, failed == null ? null : failed.failure());
             if (winner != null) {
                 judge(votes, vote, winner);
                 return;
             }
             votes.add(vote);
         } else {
-            made.set(choice.index(), fault != Fault.THREW);
-            failover.failed(choice, fault, failure, false);
+            made.set(choice.index(), failed.fault() != Fault.THREW);
+            if (winner == null) {
+                failover.record(choice, failed);
+            } else {
+                failover.note(choice, failed.fault(), failed.failure());
+            }
         }
         if (!call.isOver()) {
             decide(votes);

@@ -3,19 +3,27 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.AllInstancesFailedException;
 import dev.reknit.NoMajorityException;
 import dev.reknit.ResultRejectedException;
-import dev.reknit.runtime.CapturedContext;
+import dev.reknit.Verdict;
+import dev.reknit.Verdict.Repeat;
+import dev.reknit.runtime.Classification;
+import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event.FailedOver;
 import dev.reknit.runtime.event.InstanceEvent;
+import dev.reknit.runtime.redundancy.Rotation.Slot;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call as it goes over the instances of a group: which is tried next, and what a failure means.
- * It makes the attempts itself for a caller that waits; for stages {@link StageFailover} drives it, and {@link
- * ConcurrentCall} where several attempts may go on at a time. An instance is tried at most once. Used by one thread at a
- * time.
+ * The decisions of one call of a pool: which member is next, and what an outcome means for the call and for the member.
+ * A member is tried at most once. Used by one thread at a time, except where noted.
  */
 final class Failover {
     private final Group group;
@@ -23,80 +31,46 @@ final class Failover {
     private final FieldPlan.Target target;
     private final @Nullable Object[] arguments;
     private final Environment environment = Environment.current();
+    private final Deadline deadline = Deadline.current();
     private final Failures failures = new Failures();
-    private final Object given;
-    private final int turn;
     private final @Nullable Consumables consumables;
+    private final List<Choice> tried = new ArrayList<>(2);
 
-    /** Why no further instance can be tried; null if one can. */
-    private @Nullable String spent;
+    /** Exceptions that count against their members only if another member succeeds. */
+    private Map<Choice, FailedAttempt> possibleAnswers = Map.of();
 
-    /** Null until it is needed. */
+    /** The outcome for the caller if no member is left. */
+    private @Nullable FailedAttempt last;
+
+    /** Whether the deadline had not passed before the call began; otherwise no member is to blame for it. */
+    private boolean hadTime = deadline.leftNanos() > 0;
+
+    private int turn;
+
+    /** Why the remaining members cannot be tried; null if they can. */
+    private @Nullable String obstacle;
+
+    private @Nullable Object given;
     private @Nullable Roster roster;
-
     private double @Nullable [] weights;
-    private boolean[] tried = {};
 
-    /** The choice that follows a failure need not read the clock again. */
-    private boolean hasJustFailed;
-
-    private long failedAt;
-
-    /**
-     * An instance that the call tries.
-     *
-     * @param index where it is in the group; -1 if it has left that
-     * @param record null if it has left the group
-     */
-    record Choice(Object instance, int index, @Nullable MemberRecord record) {
-        String name() {
-            return record == null ? InstanceName.of(instance, index) : record.name();
-        }
-
-        void begun() {
-            if (record != null) {
-                record.running.incrementAndGet();
-            }
-        }
-
-        void ended() {
-            if (record != null) {
-                record.running.decrementAndGet();
-            }
-        }
-
-        void took(long nanos, long now) {
-            if (record != null) {
-                record.took(nanos, now);
-            }
-        }
-    }
-
-    /**
-     * Begins a call.
-     *
-     * @param given what the source gave
-     * @param turn grows by one from call to call, where calls take turns
-     */
-    Failover(
-            Group group,
-            FieldPlan plan,
-            FieldPlan.Target target,
-            @Nullable Object[] arguments,
-            Object given,
-            int turn) {
+    Failover(Group group, FieldPlan plan, FieldPlan.Target target, @Nullable Object[] arguments) {
         this.group = group;
         this.plan = plan;
         this.target = target;
         this.consumables = target.consumes() ? new Consumables(target.method().getParameterTypes(), arguments) : null;
         this.arguments = consumables == null ? arguments : consumables.given();
-        this.given = given;
-        this.turn = turn;
     }
 
-    /** What the call takes along to other threads. */
-    CapturedContext carried() {
-        return CapturedContext.of(environment, plan.site().owner());
+    /** Takes over from a direct call, and returns its member. */
+    Choice resume(Slot slot, int ownTurn) {
+        // A direct call checks only its own member against the source.
+        roster = Objects.requireNonNullElse(group.present(), slot.roster());
+        turn = ownTurn;
+        hadTime = true;
+        Choice first = new Choice(slot.roster(), slot.index(), slot.counted());
+        tried.add(first);
+        return first;
     }
 
     Environment environment() {
@@ -111,107 +85,136 @@ final class Failover {
         return target;
     }
 
-    /** Calls instances until one succeeds. */
     @Nullable
-    Object call() throws Throwable {
-        while (true) {
-            Choice choice = next();
-            Object result;
-            try {
-                result = attempt(choice);
-            } catch (Throwable failure) {
-                failed(choice, Fault.THREW, failure, true);
-                continue;
-            }
-            ResultRejectedException wrong = wrong(choice, result);
-            if (wrong == null) {
-                group.succeeded(plan, choice.instance(), environment);
-                return result;
-            }
-            failed(choice, Fault.WRONG, wrong, true);
-        }
+    Object[] arguments() {
+        return arguments;
     }
 
-    /** Calls instances until one succeeds, after one has failed. */
+    /** Waits for the first list of members and their first probes, or returns a future for a caller that must not. */
     @Nullable
-    Object callAfter(Object first, Throwable failure) throws Throwable {
-        if (!plan.rule().leadsOn(failure, true)) {
-            group.undecided(first, now());
-            throw failure;
+    CompletableFuture<?> awaitMembers() {
+        if (!target.asynchronous()) {
+            Prober.await(plan, roster());
+            return null;
         }
-        Choice choice;
-        try {
-            Roster all = roster();
-            int index = all.indexOf(first);
-            choice = new Choice(first, index, index < 0 ? null : all.record(index));
-        } catch (IllegalStateException unusable) {
-            unusable.addSuppressed(failure);
-            throw unusable;
+        CompletableFuture<?> listed = given() instanceof Members<?> members ? members.firstRead(environment) : null;
+        if (listed != null) {
+            return listed.thenCompose(any -> roster().ready);
         }
-        if (choice.index() >= 0) {
-            tried[choice.index()] = true;
-        }
-        failed(choice, Fault.THREW, failure, true);
-        return call();
+        return plan.probe() == null || roster().ready.isDone()
+                ? null
+                : roster().ready.copy();
     }
 
-    /** Calls an instance, and counts it among those that are busy. */
-    @Nullable
-    Object attempt(Choice choice) throws Throwable {
-        choice.begun();
-        try {
-            return invoke(choice);
-        } finally {
-            choice.ended();
-        }
-    }
-
-    /** Calls an instance. */
     @Nullable
     Object invoke(Choice choice) throws Throwable {
-        return target.invoker().invoke(choice.instance(), arguments);
-    }
-
-    /** What is wrong with a result; null if nothing is. What the test throws ends the call. */
-    @Nullable
-    ResultRejectedException wrong(Choice choice, @Nullable Object result) throws Throwable {
-        return target.tested() ? plan.wrong(group.owner(), result, target, choice.name()) : null;
+        Object result = target.invoker().invoke(choice.instance(), arguments);
+        plan.look(target.method(), result);
+        return result;
     }
 
     /**
-     * The next instance.
+     * Acquires the member for the first attempt.
      *
-     * @throws AllInstancesFailedException if all were tried, or there is none
-     * @throws IllegalStateException if what the source gave is not instances
+     * @throws AllInstancesFailedException if there is none
      */
-    Choice next() {
-        Choice choice = nextIfAny();
+    Choice first() {
+        plan.countCall();
+        turn = group.turn(plan.strategy());
+        Rotation rotation = group.rotation(plan, roster(), given());
+        Slot slot = rotation.pick(selector());
+        Choice choice = slot != null && rotation.claim(slot) ? tries(slot.index()) : null;
+        choice = choice != null && choice.begun() ? choice : choose();
         if (choice == null) {
             throw exhausted();
-        }
-        if (!failures.isEmpty()) {
-            tellOfFailover(choice);
         }
         return choice;
     }
 
-    /** The next instance; null if all were tried. As {@link #next}. */
+    /** Acquires the member for another attempt; returns null if there is none, or a limit forbids it. */
     @Nullable
-    Choice nextIfAny() {
-        spent = consumables == null || failures.isEmpty() ? null : consumables.rewind();
-        if (spent != null) {
+    Choice next() {
+        followDiscovery();
+        if (!hasUntried()) {
             return null;
         }
-        Roster all = roster();
-        int index = group.choose(plan, all, tried, selector(all), environment);
-        if (index < 0) {
-            return null;
-        }
-        return tries(index);
+        obstacle = consumables == null ? null : consumables.rewind();
+        obstacle = obstacle != null ? obstacle : plan.deny(tried.size());
+        return obstacle == null ? choose() : null;
     }
 
-    /** Tells that an instance is called since another has failed. */
-    void tellOfFailover(Choice choice) {
+    private @Nullable Choice choose() {
+        while (true) {
+            followDiscovery();
+            Roster all = roster();
+            Selector selector = selector();
+            int index = health().ejections()
+                    .choose(all.instances(), excluded(), all.down(), selector::pick, selector.now());
+            health().reportPanic(all);
+            if (!plan.failsBack()) {
+                // Moves the primary now, because its ejection may be over by the next call.
+                var unused = group.rotation(plan, all, given());
+            }
+            Choice choice = index < 0 ? null : tries(index);
+            if (choice == null || choice.begun()) {
+                return choice;
+            }
+        }
+    }
+
+    /** Members may have been replaced, and closed, during an attempt. */
+    private void followDiscovery() {
+        Roster latest = group.discovery() == null ? null : group.present();
+        if (latest != null && latest != roster) {
+            adopt(latest);
+        }
+    }
+
+    private boolean hasUntried() {
+        for (boolean each : excluded()) {
+            if (!each) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean[] excluded() {
+        Roster all = roster();
+        boolean[] excluded = group.routing().drained(all);
+        for (Choice each : tried) {
+            int index = each.roster() == all ? each.index() : all.indexOf(each.instance());
+            if (index >= 0) {
+                excluded[index] = true;
+            }
+        }
+        return excluded;
+    }
+
+    /** Returns the untried members that are fit, or all untried ones if none is. */
+    List<Choice> nextAll() {
+        Roster all = roster();
+        int[] fit = health().ejections().chooseAll(all.instances(), excluded(), all.down(), now());
+        health().reportPanic(all);
+        return Arrays.stream(fit).mapToObj(this::tries).toList();
+    }
+
+    Choice choice(int index) {
+        return new Choice(roster(), index, false);
+    }
+
+    private Choice tries(int index) {
+        Choice choice = choice(index);
+        tried.add(choice);
+        return choice;
+    }
+
+    private Selector selector() {
+        Object key = target.key() < 0 ? null : arguments[target.key()];
+        return new Selector(plan.strategy(), roster(), turn, key, weights, environment.random(), now());
+    }
+
+    void reportFailover(Choice choice) {
         if (environment.wants(FailedOver.class)) {
             environment.publish(new FailedOver(
                     plan.site(),
@@ -222,52 +225,162 @@ final class Failover {
         }
     }
 
-    /** All instances that are fit and were not tried, or all that were not tried if none is fit. */
-    List<Choice> nextAll() {
-        Roster all = roster();
-        int[] fit = group.chooseAll(plan, all, tried, environment);
-        return Arrays.stream(fit).mapToObj(this::tries).toList();
+    /** Classifies an outcome; returns null for a good result. An exception of {@code accept} ends the call. */
+    @Nullable
+    FailedAttempt assess(Choice choice, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
+        Verdict verdict = target.classification().verdict(owner(), value, thrown);
+        if (thrown != null) {
+            return new FailedAttempt(Fault.THREW, thrown, verdict, null);
+        }
+        if (!verdict.isAnswer()) {
+            return FailedAttempt.ofResult(plan.site() + ": " + target.name() + " of " + choice.name(), value, verdict);
+        }
+        ResultRejectedException wrong = wrong(choice, value);
+        return wrong == null ? null : new FailedAttempt(Fault.WRONG, wrong, Verdict.TRANSIENT, null);
     }
 
-    /** An instance that another has chosen. */
-    Choice choice(int index) {
-        Roster all = roster();
-        return new Choice(all.instances()[index], index, all.record(index));
+    /** Returns why {@code accept} rejects a result; null if it does not. */
+    @Nullable
+    ResultRejectedException wrong(Choice choice, @Nullable Object result) throws Throwable {
+        return target.tested() ? plan.wrong(owner(), result, target, choice.name()) : null;
     }
 
-    private Choice tries(int index) {
-        tried[index] = true;
-        return choice(index);
+    void succeeded(Choice choice) {
+        possibleAnswers.forEach((other, attempt) -> blame(other, attempt.fault(), attempt.failure()));
+        credit(choice);
     }
 
-    /** What the caller gets when no instance is left. */
+    /**
+     * Records a failed attempt.
+     *
+     * @param callerWaits whether this is the caller's thread
+     * @return whether the call may go to another member; if not, {@link #deliver} ends it
+     */
+    boolean failed(Choice choice, FailedAttempt attempt, boolean callerWaits) {
+        Classification classification = target.classification();
+        Throwable failure = attempt.failure();
+        boolean continues = false;
+        if (FailoverRule.stops(failure, callerWaits) || (hadTime && deadline.leftNanos() == 0)) {
+            abandoned(choice);
+        } else if (plan.rule().passesOn(classification, attempt)) {
+            passedOn(choice, attempt);
+        } else {
+            record(choice, attempt);
+            continues = attempt.fault() != Fault.HUNG
+                    || !classification.excludes(plan.rule().matcher(), failure);
+        }
+        Repeat condition = attempt.verdict().repeat();
+        if (condition != Repeat.NEVER && !permits(condition, choice)) {
+            Classification.markInDoubt(failure);
+            return false;
+        }
+        return continues && condition != Repeat.NEVER;
+    }
+
+    private void passedOn(Choice choice, FailedAttempt attempt) {
+        Throwable failure = attempt.failure();
+        boolean skipped = target.classification().excludes(plan.rule().matcher(), failure);
+        if (attempt.verdict().isAnswer() || (skipped && !FailoverRule.isOfTransport(failure))) {
+            credit(choice);
+        } else if (FailoverRule.isSilence(failure)) {
+            health().ejections().undecided(choice.instance(), now());
+        } else {
+            health().ejections().responded(choice.instance(), now());
+        }
+    }
+
+    /** Records a failure that does not end the call. */
+    void record(Choice choice, FailedAttempt attempt) {
+        boolean mayBeAnswer = plan.rule().mayBeAnswer(target.method(), attempt.failure())
+                && !target.classification().recognizes(owner(), attempt.failure());
+        last = mayBeAnswer || possibleAnswers.isEmpty() ? attempt : last;
+        if (attempt.verdict().failure() && !mayBeAnswer) {
+            note(choice, attempt.fault(), attempt.failure());
+            return;
+        }
+        failures.add(choice.name(), attempt.failure());
+        if (mayBeAnswer) {
+            possibleAnswers = new LinkedHashMap<>(possibleAnswers);
+            possibleAnswers.put(choice, attempt);
+        } else {
+            credit(choice);
+        }
+    }
+
+    /** Returns whether a call that went to a member may be sent again. The member's own class can forbid it too. */
+    boolean permits(Repeat condition, Choice choice) {
+        return target.classification().permits(condition, target.method(), arguments)
+                && (condition == Repeat.ALWAYS
+                        || !target.path().isNonIdempotentIn(choice.instance().getClass()));
+    }
+
+    /** Records that the caller no longer waits for an attempt. Thread-safe. */
+    void abandoned(Choice choice) {
+        if (!blameIfOverdue(choice)) {
+            health().ejections().undecided(choice.instance(), now());
+        }
+    }
+
+    /** Counts a failure of the member if it has used up the caller's deadline, and returns that. Thread-safe. */
+    boolean blameIfOverdue(Choice choice) {
+        boolean overdue = hadTime && deadline.leftNanos() == 0;
+        if (overdue && choice.judge()) {
+            Prober.within(environment, () -> health().overdue(choice.roster(), choice.record()));
+            suspectDiscovery();
+        }
+        return overdue;
+    }
+
+    /** Watches an asynchronous attempt: the caller's timeout cancels only the last of a chain of stages. */
+    Cancellable watchDeadline(Choice choice) {
+        return deadline == Deadline.NONE || !hadTime
+                ? () -> {}
+                : environment.scheduler().schedule(deadline.leftNanos(), () -> blameIfOverdue(choice));
+    }
+
+    /** Ends the call with the outcome of one attempt. */
+    Object deliver(FailedAttempt attempt) throws Throwable {
+        possibleAnswers.keySet().forEach(this::credit);
+        return attempt.deliver(failures);
+    }
+
+    /** Ends the call because no member is left. */
+    Object giveUp() throws Throwable {
+        AllInstancesFailedException all = exhausted();
+        if (last == null || !plan.rethrows()) {
+            throw all;
+        }
+        return last.deliver(failures);
+    }
+
     AllInstancesFailedException exhausted() {
-        group.failedAsAWhole(now());
-        return failures.isEmpty()
-                ? new AllInstancesFailedException(
-                        plan.source() + " gave no instance; it must give at least one", List.of())
-                : failures.allFailed(plan.site() + ": " + target.name()
-                        + (spent == null
-                                ? " failed on every instance"
-                                : " failed, and no other instance can be tried, since " + spent));
-    }
-
-    private Selector selector(Roster all) {
-        Object key = target.key() < 0 ? null : arguments[target.key()];
-        long now = hasJustFailed ? failedAt : now();
-        hasJustFailed = false;
-        return new Selector(plan.strategy(), all, turn, key, weights, environment.random(), now);
+        possibleAnswers.keySet().forEach(this::credit);
+        if (possibleAnswers.isEmpty()) {
+            health().failedAsAWhole();
+        }
+        if (failures.isEmpty()) {
+            return new AllInstancesFailedException(
+                    plan.source()
+                            + (roster().size() == 0
+                                    ? " gave no instance; it must give at least one"
+                                    : " gave only drained or closed instances; resume or add one"),
+                    List.of());
+        }
+        return failures.allFailed(plan.site() + ": " + target.name()
+                + (obstacle == null
+                        ? " failed on every instance"
+                        : " failed, and no other instance can be tried, since " + obstacle));
     }
 
     /** What the caller gets when no answer has a majority. */
     NoMajorityException noMajority(Ballot votes) {
-        group.failedAsAWhole(now());
+        health().failedAsAWhole();
         return votes.noMajority(plan.site() + ": the answers to " + target.name() + " have no majority", failures);
     }
 
     /** What the caller gets when too few instances have the state to decide. */
     NoMajorityException tooFew(int ready) {
-        group.failedAsAWhole(now());
+        health().failedAsAWhole();
         return new Ballot(plan.agreement(), owner(), totalWeight())
                 .noMajority(
                         plan.site() + ": " + target.name() + " was not called, since only " + ready + " of "
@@ -290,33 +403,13 @@ final class Failover {
         return group.owner();
     }
 
-    /** Takes a success. */
-    void succeeded(Choice choice) {
-        group.succeeded(plan, choice.instance(), environment);
-    }
-
-    /**
-     * Takes a failure.
-     *
-     * @param callerWaits whether this thread made the call, rather than completing a stage
-     * @throws Throwable the failure itself, if it does not lead on
-     */
-    void failed(Choice choice, Fault fault, Throwable failure, boolean callerWaits) throws Throwable {
-        if (!plan.rule().leadsOn(fault, failure, callerWaits)) {
-            group.undecided(choice.instance(), now());
-            failures.attachTo(failure);
-            throw failure;
-        }
-        note(choice, fault, failure);
-    }
-
     /** Takes a failure that leads on. */
     void note(Choice choice, Fault fault, Throwable failure) {
         if (consumables != null && fault == Fault.HUNG) {
             consumables.leave();
         }
         failures.add(choice.name(), failure);
-        judge(choice, fault, failure);
+        blame(choice, fault, failure);
     }
 
     /** Takes a vote against the majority. */
@@ -332,15 +425,26 @@ final class Failover {
                         plan.site() + ": the result of " + target.name() + " of " + choice.name()
                                 + " is not that of the majority",
                         vote.value());
-        judge(choice, Fault.DISSENTED, failure);
+        blame(choice, Fault.DISSENTED, failure);
     }
 
-    /** Notes a failure that is not the call's any more. */
-    void judge(Choice choice, Fault fault, Throwable failure) {
-        failedAt = now();
-        hasJustFailed = true;
-        if (choice.index() >= 0) {
-            group.failed(plan, roster(), choice, fault, failure, failedAt, environment);
+    private void credit(Choice choice) {
+        if (choice.judge()) {
+            health().succeeded(choice.roster(), choice.record());
+        }
+    }
+
+    private void blame(Choice choice, Fault fault, Throwable failure) {
+        if (choice.judge()) {
+            health().failed(roster(), choice.record(), fault, failure);
+            suspectDiscovery();
+        }
+    }
+
+    private void suspectDiscovery() {
+        Members<?> discovery = group.discovery();
+        if (discovery != null) {
+            discovery.memberFailed(environment);
         }
     }
 
@@ -348,15 +452,25 @@ final class Failover {
         return group.lockstep();
     }
 
-    Roster roster() {
-        Roster known = roster;
-        if (known == null) {
-            known = group.roster(plan, given, environment);
-            weights = plan.weights(group.owner(), known, environment.clock());
-            tried = new boolean[known.size()];
-            roster = known;
+    private GroupHealth health() {
+        return group.health(plan);
+    }
+
+    private Object given() {
+        if (given == null) {
+            given = plan.source().read(owner());
         }
-        return known;
+        return given;
+    }
+
+    Roster roster() {
+        return roster != null ? roster : adopt(group.roster(plan, given()));
+    }
+
+    private Roster adopt(Roster members) {
+        weights = plan.weights(owner(), members, environment.clock());
+        roster = members;
+        return members;
     }
 
     private long now() {

@@ -1,8 +1,14 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.FaultToleranceException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.Redundant;
+import dev.reknit.runtime.Classification;
 import dev.reknit.runtime.FailureMatcher;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.SocketException;
+import java.util.Arrays;
 
 /**
  * Which failures lead on to the next instance or alternate. An {@link InterruptedException} never
@@ -21,15 +27,42 @@ record FailoverRule(FailureMatcher matcher) {
      *
      * @param callerWaits whether this thread made the call, rather than completing a stage
      */
-    boolean leadsOn(Throwable failure, boolean callerWaits) {
-        return matcher.matches(failure)
+    boolean leadsOn(Classification classification, Throwable failure, boolean callerWaits) {
+        return classification.matches(matcher, failure)
                 && !FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class)
                 && !stops(failure, callerWaits);
     }
 
-    /** Whether a fault leads on. Results that are not accepted, and instances that hang, always do, unless the thread is to stop. */
-    boolean leadsOn(Fault fault, Throwable failure, boolean callerWaits) {
-        return fault == Fault.THREW ? leadsOn(failure, callerWaits) : !stops(failure, callerWaits);
+    /** Returns whether an exception is a regular answer, or none of the pool's business. */
+    boolean passesOn(Classification classification, FailedAttempt attempt) {
+        return attempt.fault() == Fault.THREW
+                && (attempt.verdict().isAnswer() || !leadsOn(classification, attempt.failure(), false));
+    }
+
+    /** Returns whether an exception may be a business answer: checked, declared, and not singled out by failOn. */
+    boolean mayBeAnswer(Method method, Throwable failure) {
+        return !(failure instanceof RuntimeException)
+                && !isOfTransport(failure)
+                && matcher.lists(Exception.class)
+                && Arrays.stream(method.getExceptionTypes())
+                        .anyMatch(each -> each.isInstance(failure)
+                                && !each.isAssignableFrom(Exception.class)
+                                && !each.getName().startsWith("java.sql."));
+    }
+
+    /** Returns whether an exception leaves open that the member has responded at all. */
+    static boolean isOfTransport(Throwable failure) {
+        return failure instanceof Error
+                || FailureMatcher.isCausedBy(failure, IOException.class)
+                || FailureMatcher.isCausedBy(failure, FaultToleranceException.class)
+                || FailureMatcher.isCausedBy(failure, java.util.concurrent.TimeoutException.class);
+    }
+
+    /** Returns whether an exception shows that the member has not responded. */
+    static boolean isSilence(Throwable failure) {
+        return failure instanceof OutcomeUnknownException
+                || failure.getClass().getName().endsWith("TimeoutException")
+                || failure instanceof SocketException;
     }
 
     /** Whether a failure is part of stopping this thread. */

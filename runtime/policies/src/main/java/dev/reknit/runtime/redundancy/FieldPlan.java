@@ -4,9 +4,15 @@ import dev.reknit.Key;
 import dev.reknit.Redundant;
 import dev.reknit.ResultRejectedException;
 import dev.reknit.Strategy;
+import dev.reknit.runtime.Classification;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.budget.BudgetNumbers;
+import dev.reknit.runtime.budget.BudgetShare;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Nanos;
@@ -14,12 +20,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +49,23 @@ final class FieldPlan {
     private final long timeoutNanos;
     private final long delayNanos;
     private final boolean direct;
+    private final int maxAttempts;
+    private final boolean rethrows;
+    private final boolean failsBack;
+    private final boolean inspectsResults;
+    private final boolean lendsResources;
+    private final @Nullable OwnerMethod id;
+    private final @Nullable BudgetShare budget;
+    private final String budgetName;
+    private final Environment environment;
+    private final Map<Method, PooledMethod> paths = new HashMap<>();
+
+    /** Null for replicas, whose calls the module for durable objects makes. */
+    private final @Nullable GuardedField field;
+
+    /** The state of the configuration for which this plan is in force. */
+    private volatile int version;
+
     private final PoolWarnings warnings = new PoolWarnings(this);
 
     /** The methods of the interface that were called so far. */
@@ -56,7 +79,22 @@ final class FieldPlan {
      * @param tested whether its results may be what {@code accept} takes
      * @param consumes whether it has {@link Consumables}
      */
-    record Target(Method method, Invoker invoker, boolean asynchronous, int key, boolean tested, boolean consumes) {
+    record Target(
+            Method method,
+            Invoker invoker,
+            boolean asynchronous,
+            int key,
+            boolean tested,
+            boolean consumes,
+            @Nullable PooledMethod pooled) {
+        PooledMethod path() {
+            return Objects.requireNonNull(pooled);
+        }
+
+        Classification classification() {
+            return pooled == null ? Classification.DEFAULT : pooled.classification();
+        }
+
         String name() {
             return method.getName();
         }
@@ -67,7 +105,9 @@ final class FieldPlan {
      *
      * @throws IllegalArgumentException if a value is not allowed
      */
-    static FieldPlan of(MethodHandles.Lookup lookup, Site site, Field field, Redundant redundant) {
+    static FieldPlan of(
+            MethodHandles.Lookup lookup, Site site, Field field, GuardedField configured, Redundant written) {
+        Redundant redundant = configured.settings(written);
         if (redundant.alternates().length > 0) {
             throw new IllegalArgumentException(
                     "Redundant on " + site + ": alternates is for methods; a field has from");
@@ -77,14 +117,19 @@ final class FieldPlan {
                     "Redundant on " + site + ": from is missing; name the method or field that gives the instances");
         }
         Violation.refuseAny(RedundantNumbers.of(redundant).violations(), "Redundant", site.toString());
+        Violation.refuseAny(
+                RedundantNumbers.limitViolations(
+                        redundant.maxAttempts(), redundant.budgetRatio(), redundant.budgetFloor()),
+                "Redundant",
+                site.toString());
         boolean ofStatic = Modifier.isStatic(field.getModifiers());
         Source source = Source.find(lookup, place(site, "from", redundant.from()), redundant.from(), ofStatic);
-        return new FieldPlan(lookup, site, redundant, source, field.getType(), ofStatic);
+        return new FieldPlan(lookup, site, redundant, source, field.getType(), ofStatic, configured);
     }
 
     /** The same for the replicas of a class, whose group is owned by the list of their names. */
     static FieldPlan ofReplicas(MethodHandles.Lookup lookup, Site site, Redundant redundant) {
-        return new FieldPlan(lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true);
+        return new FieldPlan(lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true, null);
     }
 
     private FieldPlan(
@@ -93,7 +138,10 @@ final class FieldPlan {
             Redundant redundant,
             Source source,
             Class<?> type,
-            boolean ofStatic) {
+            boolean ofStatic,
+            @Nullable GuardedField field) {
+        this.field = field;
+        this.environment = field == null ? Environment.system() : Environment.current();
         this.lookup = lookup;
         this.site = site;
         this.ofStatic = ofStatic;
@@ -116,11 +164,44 @@ final class FieldPlan {
                         boolean.class),
                 redundant.tolerance(),
                 (one, other) -> false);
-        this.probe = ProbePlan.of(lookup, type);
+        OwnerMethod prober = OwnerMethod.find(
+                lookup,
+                place(site, "probe", redundant.probe()),
+                redundant.probe(),
+                "boolean " + redundant.probe() + "(instance)",
+                1,
+                ProbePlan::isResult,
+                ofStatic);
+        this.probe = prober == null ? ProbePlan.of(lookup, type) : ProbePlan.of(prober.invoker(), prober.method());
+        this.id = method("id", redundant.id(), "String " + redundant.id() + "(instance)", 1, String.class);
+        this.maxAttempts = redundant.maxAttempts();
+        this.rethrows = redundant.rethrow();
+        this.failsBack = redundant.failBack() || strategy != Strategy.FAILOVER;
+        this.budgetName = redundant.budget();
+        this.budget = field == null || budgetName.isEmpty()
+                ? null
+                : BudgetShare.of(
+                        field.context(),
+                        "Redundant",
+                        budgetName,
+                        new BudgetNumbers(redundant.budgetRatio(), redundant.budgetFloor()));
+        if (field != null) {
+            Arrays.stream(type.getMethods())
+                    .filter(each -> !Modifier.isStatic(each.getModifiers()))
+                    .forEach(each -> paths.put(each, field.method(each)));
+        }
+        this.inspectsResults =
+                paths.values().stream().anyMatch(each -> each.classification().inspectsResults());
+        this.lendsResources =
+                paths.values().stream().anyMatch(each -> AutoCloseable.class.isAssignableFrom(each.valueType()));
         this.slowStartNanos = Nanos.of(redundant.slowStart(), redundant.ejectionTimeUnit());
         this.timeoutNanos = Nanos.of(redundant.timeout(), redundant.timeoutUnit());
         this.delayNanos = Nanos.of(redundant.delay(), redundant.delayUnit());
-        this.direct = isPlain() && !isConcurrent();
+        this.direct = isPlain()
+                && !isConcurrent()
+                && paths.values().stream()
+                        .noneMatch(each -> each.method().getReturnType().isPrimitive()
+                                && each.classification().inspectsResults());
     }
 
     private static String place(Site site, String attribute, String value) {
@@ -135,6 +216,82 @@ final class FieldPlan {
 
     Site site() {
         return site;
+    }
+
+    /** Puts the plan in force for a state of the configuration. */
+    void activate(int configurationVersion) {
+        if (budget != null) {
+            budget.activate();
+        }
+        version = configurationVersion;
+    }
+
+    boolean isCurrent() {
+        return (version == GuardedField.configurationVersion() && environment == Environment.current())
+                || isOfReplicas();
+    }
+
+    boolean isOfReplicas() {
+        return field == null;
+    }
+
+    Environment environment() {
+        return environment;
+    }
+
+    boolean rethrows() {
+        return rethrows;
+    }
+
+    boolean failsBack() {
+        return failsBack;
+    }
+
+    /** Returns whether the results of any method are classified. */
+    boolean inspectsResults() {
+        return inspectsResults;
+    }
+
+    /** Returns whether any method returns something that the caller must close. */
+    boolean lendsResources() {
+        return lendsResources;
+    }
+
+    /** Reports a result whose declared type hides that it does its work later. */
+    void look(Method method, @Nullable Object result) {
+        if (method.getReturnType() == Object.class && field != null) {
+            field.look(result);
+        }
+    }
+
+    void countCall() {
+        if (budget != null) {
+            budget.called();
+        }
+    }
+
+    /** Requests another attempt; returns the reason if it is denied, and otherwise null. */
+    @Nullable
+    String deny(int attempts) {
+        if (attempts == maxAttempts) {
+            return "maxAttempts is " + maxAttempts;
+        }
+        return budget == null || budget.withdraw(environment) ? null : "budget " + budgetName + " is used up";
+    }
+
+    /** Returns the id of an instance, which need not be unique yet. */
+    MemberId id(@Nullable Object owner, Object instance, @Nullable DiscoveredMember discovered) {
+        if (id == null) {
+            return discovered == null ? MemberId.of(instance) : discovered.id();
+        }
+        try {
+            return MemberId.of(Objects.requireNonNull(id.call(owner, instance), "the id is null"));
+        } catch (Throwable failure) {
+            throw new IllegalStateException(
+                    "Redundant.id on " + site + " failed for a "
+                            + instance.getClass().getName() + "; return a string for every instance",
+                    failure);
+        }
     }
 
     Strategy strategy() {
@@ -191,7 +348,7 @@ final class FieldPlan {
     }
 
     /** Whether nothing but the strategy matters as long as all instances are well. */
-    boolean isPlain() {
+    private boolean isPlain() {
         return accept == null && weight == null && outliers == null && slowStartNanos == 0;
     }
 
@@ -227,16 +384,16 @@ final class FieldPlan {
         long now = clock.nanoTime();
         double[] weights = new double[roster.size()];
         for (int i = 0; i < weights.length; i++) {
-            double own = weight == null ? 1 : weight(weight, owner, roster.instances()[i]);
+            double own = weight == null ? 1 : weight(weight, owner, roster.record(i));
             weights[i] = !spares ? own : own * roster.record(i).warmth(slowStartNanos, now);
         }
         return weights;
     }
 
-    private double weight(OwnerMethod method, @Nullable Object owner, Object instance) {
+    private double weight(OwnerMethod method, @Nullable Object owner, MemberRecord member) {
         Object given;
         try {
-            given = method.call(owner, instance);
+            given = method.call(owner, member.instance());
         } catch (RuntimeException | Error own) {
             throw own;
         } catch (Throwable checked) {
@@ -246,8 +403,8 @@ final class FieldPlan {
         if (weight >= 0 && weight < Double.POSITIVE_INFINITY) {
             return weight;
         }
-        throw new IllegalStateException("Redundant.weight on " + site + " gave " + given + " for "
-                + InstanceName.of(instance, -1) + "; it must give a number of 0 or more");
+        throw new IllegalStateException("Redundant.weight on " + site + " gave " + given + " for " + member.name()
+                + "; it must give a number of 0 or more");
     }
 
     Target target(Method method) {
@@ -256,16 +413,17 @@ final class FieldPlan {
     }
 
     private Target link(Method method) {
-        Class<?> result = method.getReturnType();
-        boolean asynchronous = result == CompletionStage.class || result == CompletableFuture.class;
+        PooledMethod path = paths.get(method);
+        boolean asynchronous = PooledMethod.isAsynchronous(method);
         try {
             return new Target(
                     method,
                     Invoker.of(lookup, method),
                     asynchronous,
-                    key(method),
+                    path == null ? -1 : path.keyParameter(),
                     isTested(method, asynchronous),
-                    Consumables.areOf(method));
+                    Consumables.areOf(method),
+                    path);
         } catch (IllegalAccessException denied) {
             throw new IllegalStateException(
                     site + ": " + method + " cannot be called; " + OpenPackages.cure(method.getDeclaringClass()),
@@ -286,15 +444,5 @@ final class FieldPlan {
         Class<?> given = OwnerMethod.boxed(raw instanceof Class<?> type ? type : Object.class);
         Class<?> taken = OwnerMethod.boxed(accept.parameter());
         return given != Void.class && (taken.isAssignableFrom(given) || given.isAssignableFrom(taken));
-    }
-
-    private static int key(Method method) {
-        Parameter[] parameters = method.getParameters();
-        for (int i = 0; i < parameters.length; i++) {
-            if (parameters[i].isAnnotationPresent(Key.class)) {
-                return i;
-            }
-        }
-        return -1;
     }
 }

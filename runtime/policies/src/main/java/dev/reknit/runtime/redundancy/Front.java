@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.redundancy.Rotation.Slot;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import org.jspecify.annotations.Nullable;
@@ -11,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * long get(long key) {
- *     Object instance = first();
- *     if (instance == null) {
+ *     Object slot = first();
+ *     if (slot == null) {
  *         return (Long) call(3, new Object[] {key});
  *     }
  *     long result;
  *     try {
- *         result = ((Store) instance).get(key);
+ *         result = ((Store) reknit$instance(slot)).get(key);    // an object then passes reknit$check
  *     } catch (Throwable failure) {
- *         return (Long) failed(instance, failure, 3, new Object[] {key});
+ *         return (Long) failed(slot, failure, 3, new Object[] {key});
  *     }
- *     succeeded(instance);
+ *     succeeded(slot);
  *     return result;
  * }
  * }</pre>
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public abstract class Front {
-    private final Group group;
+    final Group group;
     private final Method[] methods;
 
     /**
@@ -43,21 +44,39 @@ public abstract class Front {
         this.methods = methods;
     }
 
-    /** The instance that a call may go to without more ado; null if the group has to decide. */
+    /** Returns the slot of the member for a direct call; null if the group has to make the call. */
     protected final @Nullable Object first() {
         return group.first();
     }
 
+    /** Returns the member in a slot. The prefix avoids a clash with a method of the interface. */
+    protected final Object reknit$instance(Object slot) {
+        return ((Slot) slot).instance();
+    }
+
+    /** Throws, for {@link #failed}, if a result is classified as anything but an answer. */
+    protected final void reknit$check(@Nullable Object result, Object slot, int method) {
+        FieldPlan plan = ((Slot) slot).plan();
+        plan.look(methods[method], result);
+        if (plan.inspectsResults()
+                && !plan.target(methods[method])
+                        .classification()
+                        .verdict(group.owner(), result, null)
+                        .isAnswer()) {
+            throw new FailedResult(result);
+        }
+    }
+
     /** A call of what {@link #first} gave succeeded. */
-    protected final void succeeded(Object instance) {
-        group.firstSucceeded(instance);
+    protected final void succeeded(Object slot) {
+        group.succeeded((Slot) slot);
     }
 
     /** A call of what {@link #first} gave failed; the others are tried. */
-    protected final @Nullable Object failed(
-            Object instance, Throwable failure, int method, @Nullable Object[] arguments) {
+    protected final @Nullable Object failed(Object slot, Throwable failure, int method, @Nullable Object[] arguments) {
         try {
-            return group.firstFailed(instance, failure, methods[method], arguments);
+            PoolCall call = group.resume((Slot) slot, methods[method], arguments);
+            return failure instanceof FailedResult failed ? call.returned(failed.result) : call.failed(failure);
         } catch (Throwable end) {
             throw thrown(end, methods[method]);
         }
@@ -103,5 +122,17 @@ public abstract class Front {
     @Override
     public final String toString() {
         return group.toString();
+    }
+
+    /** Carries a result to the handler of the generated method. */
+    private static final class FailedResult extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final transient @Nullable Object result;
+
+        FailedResult(@Nullable Object result) {
+            super(null, null, false, false);
+            this.result = result;
+        }
     }
 }

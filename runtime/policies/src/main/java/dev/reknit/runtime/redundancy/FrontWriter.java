@@ -1,6 +1,7 @@
 package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Key;
+import dev.reknit.runtime.PooledMethod;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +34,7 @@ final class FrontWriter {
     private static final int AASTORE = 83;
     private static final int POP = 87;
     private static final int DUP = 89;
+    private static final int SWAP = 95;
     private static final int IRETURN = 172;
     private static final int RETURN = 177;
     private static final int INVOKEVIRTUAL = 182;
@@ -199,7 +200,7 @@ final class FrontWriter {
         }
 
         byte[] written() throws IOException {
-            boolean quick = !CompletionStage.class.isAssignableFrom(result)
+            boolean quick = !PooledMethod.isAsynchronous(method)
                     && !Consumables.areOf(method)
                     && Arrays.stream(method.getParameters()).noneMatch(each -> each.isAnnotationPresent(Key.class));
             int begin = 0;
@@ -213,6 +214,9 @@ final class FrontWriter {
                 op(IFNULL, 0);
                 begin = bytes.size();
                 callInstance();
+                if (!result.isPrimitive()) {
+                    checkResult();
+                }
                 end = bytes.size();
                 local(ALOAD, 0);
                 local(ALOAD, instance);
@@ -283,8 +287,19 @@ final class FrontWriter {
             return attribute.toByteArray();
         }
 
-        private void callInstance() {
+        private void checkResult() {
+            bytes.write(DUP);
+            local(ALOAD, 0);
+            bytes.write(SWAP);
             local(ALOAD, instance);
+            op(SIPUSH, number);
+            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$check", "(Ljava/lang/Object;Ljava/lang/Object;I)V", false));
+        }
+
+        private void callInstance() {
+            local(ALOAD, 0);
+            local(ALOAD, instance);
+            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$instance", "(Ljava/lang/Object;)Ljava/lang/Object;", false));
             op(CHECKCAST, pool.type(internal(type)));
             int slot = 1;
             for (Class<?> each : parameters) {

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads instances from what a {@link Source} gave. The collection may be changed by others
@@ -35,33 +34,6 @@ record InstanceReader(Source source, Class<?> type) {
                 || given instanceof ArrayList
                 || given instanceof CopyOnWriteArrayList
                 || (given instanceof List && given instanceof RandomAccess);
-    }
-
-    /**
-     * The instance whose turn it is, without copying; null where that cannot be said without, or
-     * something is wrong that {@link #all} will tell.
-     */
-    @Nullable
-    Object quick(Object given, int turn) {
-        Object found = null;
-        if (isIndexed(given)) {
-            List<?> list = (List<?>) given;
-            int size = list.size();
-            try {
-                found = size == 0 ? null : list.get(turn == 0 ? 0 : Math.floorMod(turn, size));
-            } catch (IndexOutOfBoundsException shrunk) {
-                // Another thread took an instance out since the size was read.
-                return null;
-            }
-        } else if (given instanceof Object[] array && array.length > 0) {
-            found = array[Math.floorMod(turn, array.length)];
-        }
-        return type.isInstance(found) ? found : null;
-    }
-
-    /** Whether a list has instances, and nothing else. */
-    boolean areInstances(List<?> given) {
-        return !given.isEmpty() && given.stream().allMatch(type::isInstance);
     }
 
     /**

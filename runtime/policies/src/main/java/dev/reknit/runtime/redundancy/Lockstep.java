@@ -94,7 +94,7 @@ final class Lockstep {
      *
      * @param made the instances that have made it, or may have
      */
-    void disagreed(Failover call, BitSet made) {
+    void disagreed(Failover call, ConcurrentCall attempt, BitSet made) {
         disputed |= !made.isEmpty();
         Roster roster = call.roster();
         int[] others = IntStream.range(0, roster.size())
@@ -106,7 +106,7 @@ final class Lockstep {
         }
         for (int each : others) {
             MemberRecord record = roster.record(each);
-            record.missed.add(() -> call.invoke(call.choice(each)) instanceof CompletionStage<?> stage
+            record.missed.add(() -> attempt.start(call.choice(each)) instanceof CompletionStage<?> stage
                     ? stage.toCompletableFuture().get()
                     : null);
             record.behind = record.missed.size() > MOST_MISSED;

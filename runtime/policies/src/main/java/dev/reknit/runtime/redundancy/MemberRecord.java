@@ -32,8 +32,21 @@ final class MemberRecord {
     /** Whether a probe says that it is down. */
     volatile boolean down;
 
+    /** Whether it still waits for its first successful probe. */
+    volatile boolean starting;
+
+    /** Whether an earlier roster had it. */
+    volatile boolean listed;
+
+    /** Whether a probe of it has ended. */
+    volatile boolean probed;
+
+    /** Whether a success must be recorded, because a failure was. */
+    volatile boolean troubled;
+
     private final Object instance;
-    private final int index;
+    private final MemberId id;
+    private final @Nullable DiscoveredMember discovered;
     private volatile double latencyNanos;
     private volatile long measuredAt;
 
@@ -42,7 +55,7 @@ final class MemberRecord {
 
     private volatile boolean warming;
     private volatile @Nullable Throwable lastFailure;
-    private volatile @Nullable String name;
+
     private @Nullable Pulse pulse;
 
     /** When it failed and came back. */
@@ -57,24 +70,53 @@ final class MemberRecord {
     /** The calls without a majority that it has to make up for. */
     final Queue<CapturedContext.Task> missed = new ConcurrentLinkedQueue<>();
 
-    MemberRecord(Object instance, int index, long since) {
+    MemberRecord(Object instance, MemberId id, @Nullable DiscoveredMember discovered, long since) {
         this.lifeline = new Lifeline(since);
         this.instance = instance;
-        this.index = index;
+        this.id = id;
+        this.discovered = discovered;
     }
 
     Object instance() {
         return instance;
     }
 
-    /** What people call it; asked for once. */
+    MemberId id() {
+        return id;
+    }
+
     String name() {
-        String known = name;
-        if (known == null) {
-            known = InstanceName.of(instance, index);
-            name = known;
+        return id.name();
+    }
+
+    /** Returns whether its probes, if any, allow calls. */
+    boolean isUp() {
+        return !down && !starting;
+    }
+
+    /** Returns whether Reknit closes it when it leaves. */
+    boolean isOwned() {
+        return discovered != null && discovered.isOwned();
+    }
+
+    /** Counts a call, and keeps the member open for it; returns false if it is closed. */
+    boolean acquire() {
+        if (discovered != null && !discovered.acquire()) {
+            return false;
         }
-        return known;
+        running.incrementAndGet();
+        return true;
+    }
+
+    void release() {
+        running.decrementAndGet();
+        if (discovered != null) {
+            discovered.release();
+        }
+    }
+
+    boolean isOf(@Nullable DiscoveredMember member) {
+        return discovered == member;
     }
 
     /** A call or its probes have failed. */

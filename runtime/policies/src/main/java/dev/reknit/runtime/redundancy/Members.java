@@ -1,24 +1,35 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.CapturedContext;
+import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.PoolEvent;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.internal.Redaction;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,33 +44,68 @@ import org.jspecify.annotations.Nullable;
  * private Mirror mirror;
  * }</pre>
  *
- * <p>An instance is made once for each name, and stays the same as long as the name is in the list. The list is read
- * by the first call and the first after a pause, which wait for it, and then again every ten seconds while there are calls, which do not wait.
- * If it cannot be read, or is empty, the instances known before stay. Safe for use by several threads.
+ * <p>An instance is created once for each name, which is also its id in the pool. If that fails, the name is left out
+ * until the next refresh. An {@link AutoCloseable} instance is closed when its name has left the list and its calls have
+ * ended. It gets 30 more seconds if it returns closeable results, such as connections, or if no pool has used it.
+ *
+ * <p>Calls wait only for the first list. It is refreshed in the background, every ten seconds by default, and up to once
+ * a second while members fail. If it cannot be read, or is empty, the known instances stay. Thread-safe.
  */
-public final class Members<T> implements Iterable<T> {
+public final class Members<T> implements Iterable<T>, AutoCloseable {
+    private static final long MIN_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final String source;
     private final Callable<? extends Collection<?>> names;
     private final Function<Object, ? extends T> make;
     private final long everyNanos;
-    private final AtomicBoolean reading = new AtomicBoolean();
 
-    /** Whether there were calls shortly before the list became old. */
-    private volatile boolean busy;
+    /** The read in progress; null for none. */
+    private final AtomicReference<@Nullable CompletableFuture<Listing>> reading = new AtomicReference<>();
 
-    /** Null before it was first read. */
-    private volatile @Nullable Known<T> known;
+    /** Null before the first read. Written under the lock, as is {@link #closed}. */
+    private volatile @Nullable Listing known;
 
-    /** The instances by their names, and when they were read. */
-    private record Known<T>(Map<Object, T> byName, List<T> instances, long at) {}
+    private volatile boolean closed;
+    private volatile boolean owning = true;
 
-    @SuppressWarnings("unchecked") // names are made by the same who take them
+    /** Whether a member has failed since the last read began. */
+    private volatile boolean suspect;
+
+    /** When the last read ended. */
+    private volatile long readAt;
+
+    /** One state of the list. Several names may share an instance. */
+    record Listing(
+            Map<Object, DiscoveredMember> byName,
+            IdentityHashMap<Object, DiscoveredMember> byInstance,
+            List<Object> instances) {
+        static Listing of(Map<Object, DiscoveredMember> byName) {
+            IdentityHashMap<Object, DiscoveredMember> byInstance = new IdentityHashMap<>();
+            byName.values().forEach(each -> byInstance.put(each.instance(), each));
+            return new Listing(
+                    byName,
+                    byInstance,
+                    List.copyOf(byName.values().stream()
+                            .map(DiscoveredMember::instance)
+                            .toList()));
+        }
+
+        List<DiscoveredMember> without(Listing other) {
+            return byName.values().stream()
+                    .distinct()
+                    .filter(each -> !other.byInstance.containsKey(each.instance()))
+                    .toList();
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The factory takes the names that the task lists.
     private <K> Members(
             String source,
             Callable<? extends Collection<? extends K>> names,
             Function<? super K, ? extends T> make,
             Duration every) {
-        this.source = source;
+        this.source = Redaction.of(source);
         this.names = names;
         this.make = (Function<Object, ? extends T>) make;
         this.everyNanos = every.toNanos();
@@ -71,7 +117,7 @@ public final class Members<T> implements Iterable<T> {
      * @param source what is read, for messages
      * @param names gives the names; told apart by {@code equals}
      * @param make makes the instance of a name
-     * @param every how old a list may be when it is used
+     * @param every the time between refreshes
      */
     public static <K, T> Members<T> of(
             String source,
@@ -118,88 +164,206 @@ public final class Members<T> implements Iterable<T> {
     }
 
     /**
-     * The instances as they are known now, in the order of their names; unmodifiable.
+     * Leaves closing to the application, for a factory that returns shared objects. Call it before the first use.
      *
-     * @throws IllegalStateException if the list could never be read, or is empty
+     * @return this object
      */
-    public List<T> current() {
-        Environment environment = Environment.current();
-        long now = environment.clock().nanoTime();
-        Known<T> before = known;
-        if (before == null) {
-            return first(environment, now);
-        }
-        if (now - before.at >= everyNanos && reading.compareAndSet(false, true)) {
-            if (!busy || now - before.at - everyNanos >= everyNanos / 2) {
-                again(environment);
-                return Objects.requireNonNull(known).instances;
-            }
-            environment.scheduler().schedule(0, () -> again(environment));
-        } else if (!busy && now - before.at >= everyNanos / 2) {
-            busy = true;
-        }
-        return before.instances;
+    public Members<T> keepOpen() {
+        owning = false;
+        return this;
     }
 
-    private synchronized List<T> first(Environment environment, long now) {
-        Known<T> before = known;
-        if (before != null) {
-            return before.instances;
+    /**
+     * Returns the known instances in the order of their names; unmodifiable.
+     *
+     * @throws IllegalStateException if the list could never be read, or this object is closed
+     */
+    @SuppressWarnings("unchecked") // The factory created them.
+    public List<T> current() {
+        return (List<T>) listing().instances();
+    }
+
+    Listing listing() {
+        if (closed) {
+            throw new IllegalStateException(this + " is closed");
         }
+        Environment environment = Environment.current();
+        Listing listing = known;
+        if (listing == null) {
+            return awaitFirst(environment);
+        }
+        refreshIfDue(environment);
+        return Objects.requireNonNullElse(known, listing);
+    }
+
+    private Listing awaitFirst(Environment environment) {
         try {
-            return read(environment, Map.of(), now).instances;
-        } catch (Exception failure) {
+            return startRead(environment, false).get();
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw unread(stop);
+        } catch (ExecutionException failed) {
+            throw (IllegalStateException) Objects.requireNonNull(failed.getCause());
+        }
+    }
+
+    private IllegalStateException unread(Throwable failure) {
+        return new IllegalStateException(source + " gave no instances: " + failure, failure);
+    }
+
+    /** Starts the first read for a caller that must not block; returns null if there is no need to wait. */
+    @Nullable
+    CompletableFuture<?> firstRead(Environment environment) {
+        return known != null || closed ? null : startRead(environment, true);
+    }
+
+    /** Brings the next refresh forward. */
+    void memberFailed(Environment environment) {
+        suspect = true;
+        refreshIfDue(environment);
+    }
+
+    private void refreshIfDue(Environment environment) {
+        if (!closed
+                && environment.clock().nanoTime() - readAt
+                        >= (suspect ? Math.min(MIN_GAP_NANOS, everyNanos) : everyNanos)) {
+            var unused = startRead(environment, true);
+        }
+    }
+
+    /** Keeps the list fresh between calls. Not in virtual time, where a test must leave no timer behind. */
+    private static void keepFresh(WeakReference<Members<?>> reference, Environment environment) {
+        Members<?> members = reference.get();
+        if (members != null && !members.closed && environment.scheduler() == SystemTime.INSTANCE) {
+            members.refreshIfDue(environment);
+            environment.scheduler().schedule(MIN_GAP_NANOS, () -> keepFresh(reference, environment));
+        }
+    }
+
+    private CompletableFuture<Listing> startRead(Environment environment, boolean inBackground) {
+        CompletableFuture<Listing> running = reading.get();
+        if (running != null) {
+            return running;
+        }
+        CompletableFuture<Listing> own = new CompletableFuture<>();
+        if (!reading.compareAndSet(null, own)) {
+            return startRead(environment, inBackground);
+        }
+        // In virtual time the caller reads, since a scheduled task would wait until the test moves the clock.
+        if (inBackground && environment.scheduler() == SystemTime.INSTANCE) {
+            environment.scheduler().schedule(0, () -> refreshWithTimeout(environment, own));
+        } else {
+            refresh(environment, own);
+        }
+        return own;
+    }
+
+    private void refreshWithTimeout(Environment environment, CompletableFuture<Listing> result) {
+        DetachedAttempt attempt = new DetachedAttempt(CapturedContext.of(environment, make.getClass()), () -> {
+            // Clients find their drivers and providers through it. The captured context restores the previous one.
+            Thread.currentThread().setContextClassLoader(make.getClass().getClassLoader());
+            refresh(environment, result);
+            return null;
+        });
+        Cancellable timer =
+                environment.scheduler().schedule(Math.max(READ_TIMEOUT_NANOS, everyNanos), attempt::interrupt);
+        attempt.runHere();
+        timer.cancel();
+    }
+
+    private void refresh(Environment environment, CompletableFuture<Listing> result) {
+        Listing before = known;
+        suspect = false;
+        try {
+            Listing after = read(before == null ? Listing.of(Map.of()) : before, environment);
+            endRead(environment);
+            if (before == null) {
+                keepFresh(new WeakReference<>(this), environment);
+            }
+            result.complete(after);
+        } catch (Throwable failure) {
+            endRead(environment);
+            if (before != null) {
+                environment.publish(new PoolEvent.Unread(source, failure));
+            }
+            result.completeExceptionally(unread(failure));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
-            throw new IllegalStateException(source + " gave no instances: " + failure, failure);
         }
     }
 
-    private void again(Environment environment) {
-        Known<T> before = known;
-        long now = environment.clock().nanoTime();
-        try {
-            if (before != null) {
-                read(environment, before.byName, now);
-            }
-        } catch (Exception failure) {
-            if (before != null) {
-                known = new Known<>(before.byName, before.instances, now);
-            }
-            if (environment.wants(PoolEvent.Unread.class)) {
-                environment.publish(new PoolEvent.Unread(source, failure));
-            }
-        } finally {
-            busy = false;
-            reading.set(false);
-        }
+    private void endRead(Environment environment) {
+        readAt = environment.clock().nanoTime();
+        reading.set(null);
     }
 
-    private Known<T> read(Environment environment, Map<Object, T> before, long now) throws Exception {
-        Map<Object, T> byName = new LinkedHashMap<>();
-        List<Object> joined = new ArrayList<>();
-        for (Object name : names.call()) {
-            T there = before.get(name);
-            if (there == null && !byName.containsKey(name)) {
-                there = make.apply(name);
-                joined.add(name);
-            }
-            if (there != null) {
-                byName.put(name, there);
+    private Listing read(Listing before, Environment environment) throws Throwable {
+        Map<Object, DiscoveredMember> byName = new LinkedHashMap<>();
+        IdentityHashMap<Object, DiscoveredMember> byInstance = new IdentityHashMap<>(before.byInstance());
+        Throwable failure = null;
+        for (Object name : new LinkedHashSet<>(names.call())) {
+            try {
+                DiscoveredMember member = before.byName().get(name);
+                Object instance = member == null ? make.apply(name) : member.instance();
+                if (instance != null) {
+                    byName.put(
+                            name,
+                            byInstance.computeIfAbsent(
+                                    instance, created -> new DiscoveredMember(created, id(name), owning, environment)));
+                }
+            } catch (Exception | LinkageError broken) {
+                failure = broken;
+                environment.publish(RuntimeCode.MEMBER_CREATION_FAILED.with(
+                        source, id(name).name(), Redaction.of(broken.toString())));
             }
         }
         if (byName.isEmpty()) {
-            throw new IOException("the list is empty");
+            throw failure != null ? failure : new IOException("the list is empty");
         }
-        List<Object> left = new ArrayList<>(before.keySet());
-        left.removeAll(byName.keySet());
-        Known<T> read = new Known<>(byName, List.copyOf(byName.values()), now);
-        known = read;
-        if ((!joined.isEmpty() || !left.isEmpty()) && environment.wants(PoolEvent.Changed.class)) {
-            environment.publish(new PoolEvent.Changed(source, joined.toString(), left.toString(), byName.size()));
+        Listing after = Listing.of(byName);
+        replace(before, after, environment);
+        return after;
+    }
+
+    private static MemberId id(@Nullable Object name) {
+        return MemberId.of(
+                name instanceof InetAddress address ? address.getHostAddress() : name == null ? "null" : name);
+    }
+
+    private void replace(Listing before, Listing after, Environment environment) {
+        List<DiscoveredMember> joined = after.without(before);
+        List<DiscoveredMember> left = before.without(after);
+        if (!publish(after)) {
+            joined.forEach(each -> each.retire(false));
+        } else if (!joined.isEmpty() || !left.isEmpty()) {
+            environment.publish(new PoolEvent.Changed(
+                    source, ids(joined), ids(left), after.instances().size()));
+            left.forEach(each -> each.retire(true));
         }
-        return read;
+    }
+
+    private synchronized boolean publish(Listing listing) {
+        known = closed ? null : listing;
+        return !closed;
+    }
+
+    private static String ids(List<DiscoveredMember> members) {
+        return members.stream().map(each -> each.id().name()).toList().toString();
+    }
+
+    /** Stops discovery, and closes each instance once its running calls have ended. Later calls fail. Idempotent. */
+    @Override
+    public void close() {
+        Listing last;
+        synchronized (this) {
+            closed = true;
+            last = known;
+            known = null;
+        }
+        if (last != null) {
+            last.byInstance().values().forEach(each -> each.retire(false));
+        }
     }
 
     @Override

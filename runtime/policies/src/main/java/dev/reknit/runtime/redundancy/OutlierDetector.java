@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.runtime.view.PoolView.Member;
 import dev.reknit.runtime.view.PoolView.State;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * that ends in neither hands the trial to the next call; the trial of a call that never ends lapses
  * with the time it keeps others away.
  *
- * <p>At no time is more than the allowed share of a group kept away, ejected or on trial. What is
- * beyond stays in use; when a group shrinks, those closest to their return come back early, the
- * first in the group among equals. When no fit instance is left to try, or fewer are in use than must be,
+ * <p>At no time is more than the allowed share of a group kept away, ejected or on trial. A failing
+ * instance beyond the share is <em>demoted</em> for the ejection time: it is tried after those that work. When a
+ * group shrinks, those closest to their return come back early, the first in the group among equals. When no fit instance is left to try, or fewer are in use than must be,
  * the ejected ones are tried all the same (panic mode in [1]): better a doubtful answer than none.
  *
  * <p>Two things differ from [1] and [2]: a trial is exclusive, and after one, a single failure
@@ -39,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class OutlierDetector {
-    private final HealthSettings settings;
+    private HealthSettings settings;
+
+    /** Changes whenever a {@link Snapshot} becomes invalid. Written under the lock. */
+    private volatile int version;
 
     /** By identity. Guarded by this. */
     private final Map<Object, Entry> entries = new IdentityHashMap<>();
@@ -50,8 +54,8 @@ final class OutlierDetector {
     /** Whether there are no entries; read without the lock. */
     private volatile boolean clean = true;
 
-    /** Whether an instance is ejected, on trial or awaits it; read without the lock. */
-    private volatile boolean anyEjected;
+    /** Whether an instance is ejected, on trial or awaits it. Guarded by this. */
+    private boolean anyEjected;
 
     /** Whether too few are in use; whether that is news. Guarded by this. */
     private boolean panics;
@@ -81,6 +85,11 @@ final class OutlierDetector {
 
         boolean onTrial;
 
+        /** Whether it would have been ejected but for the share, and until when others are preferred. */
+        boolean demoted;
+
+        long demotedUntil;
+
         /** Whether it was ejected though it may answer, and was not chosen since: calls from before do not return it. */
         boolean firm;
 
@@ -100,9 +109,78 @@ final class OutlierDetector {
         return clean;
     }
 
-    /** Whether all instances get calls as usual, though some may have failed. */
-    boolean usesAll() {
-        return !anyEjected;
+    synchronized boolean hasRecordOf(Object instance) {
+        return entries.containsKey(instance);
+    }
+
+    int version() {
+        return version;
+    }
+
+    /** Invalidates all snapshots. */
+    synchronized void invalidate() {
+        version++;
+    }
+
+    private void changed(Entry entry) {
+        if (entry.ejections > 0 || entry.demoted) {
+            invalidate();
+        }
+    }
+
+    /** Uses other settings from now on, and keeps the records. */
+    synchronized void adopt(HealthSettings changed) {
+        settings = changed;
+        invalidate();
+    }
+
+    /**
+     * The candidates for first attempts, valid while the {@link #version} stays the same.
+     *
+     * @param fit their indices; empty if only doubtful instances are left
+     * @param trials the indices that a call must {@link #claim}
+     * @param validNanos the time until an ejection or demotion ends; {@link Long#MAX_VALUE} if there is none
+     */
+    record Snapshot(int[] fit, BitSet trials, long validNanos) {}
+
+    /** Returns what {@link #choose} would pick from, so that calls can choose without the lock. */
+    synchronized Snapshot snapshot(Object[] group, boolean[] excluded, boolean[] down, long now) {
+        int[] fit = preferred(group, fit(group, excluded, down, now), now);
+        BitSet trials = new BitSet();
+        long valid = Long.MAX_VALUE;
+        for (int i = 0; !clean && i < group.length; i++) {
+            Entry entry = entries.get(group[i]);
+            if (entry != null) {
+                long left = entry.keptAway(now) ? entry.until - now : entry.demoted ? entry.demotedUntil - now : 0;
+                valid = left > 0 ? Math.min(valid, left) : valid;
+                trials.set(i, entry.firm || (!panics && left <= 0 && (entry.ejections > 0 || entry.demoted)));
+            }
+        }
+        return new Snapshot(fit, trials, valid);
+    }
+
+    /** Takes the trial of an instance; returns false if the snapshot that offered it is outdated. */
+    synchronized boolean claim(Object[] group, int index, int snapshotVersion, long now) {
+        if (version != snapshotVersion) {
+            return false;
+        }
+        putOnTrial(group, index, now);
+        return true;
+    }
+
+    /** Leaves out the demoted instances, unless that leaves none, or fewer than the panic threshold. */
+    private int[] preferred(Object[] group, int[] fit, long now) {
+        int[] working = new int[fit.length];
+        int count = 0;
+        for (int each : fit) {
+            Entry entry = entries.get(group[each]);
+            if (entry == null || !entry.demoted || entry.demotedUntil - now <= 0) {
+                working[count++] = each;
+            }
+        }
+        return count == 0 || count == fit.length || panics || settings.panics(count, group.length)
+                ? fit
+                : Arrays.copyOf(working, count);
     }
 
     /** Picks one of several instances. Called with the lock held, so it must not run code of the application. */
@@ -121,7 +199,7 @@ final class OutlierDetector {
      * @return its index; -1 if all were tried
      */
     synchronized int choose(Object[] group, boolean[] tried, boolean[] down, Pick pick, long now) {
-        int[] fit = fit(group, tried, down, now);
+        int[] fit = preferred(group, fit(group, tried, down, now), now);
         if (fit.length == 0) {
             int[] doubtful = untried(tried);
             return doubtful.length == 0 ? -1 : pick.of(doubtful);
@@ -175,6 +253,10 @@ final class OutlierDetector {
         Entry entry = entries.get(group[choice]);
         if (entry != null) {
             entry.firm = false;
+            if (entry.demoted && entry.demotedUntil - now <= 0) {
+                entry.demotedUntil = now + settings.ejectionNanos();
+            }
+            changed(entry);
         }
         if (!panics && entry != null && entry.ejections > 0) {
             entry.onTrial = true;
@@ -198,6 +280,7 @@ final class OutlierDetector {
             return false;
         }
         entries.remove(instance);
+        changed(entry);
         removed();
         return entry.ejections > 0;
     }
@@ -226,8 +309,13 @@ final class OutlierDetector {
         entry.until = now;
         int away = keptAway(group, now);
         if (away >= settings.share(group.length)) {
+            entry.demoted = settings.maxEjectedPercent() > 0;
+            entry.demotedUntil = now + settings.ejectionNanos();
+            changed(entry);
             return null;
         }
+        entry.demoted = false;
+        invalidate();
         entry.ejections++;
         anyEjected = true;
         long nanos = settings.ejectionNanos(entry.ejections);
@@ -239,8 +327,19 @@ final class OutlierDetector {
     synchronized void undecided(Object instance, long now) {
         Entry entry = entries.get(instance);
         if (entry != null && entry.onTrial) {
+            invalidate();
             entry.onTrial = false;
             entry.until = now;
+        }
+    }
+
+    /** Ends the consecutive failures of an instance, without deciding a trial. */
+    synchronized void responded(Object instance, long now) {
+        Entry entry = entries.get(instance);
+        if (entry != null && entry.ejections == 0) {
+            succeeded(instance);
+        } else {
+            undecided(instance, now);
         }
     }
 

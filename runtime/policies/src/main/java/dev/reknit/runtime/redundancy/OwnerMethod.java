@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param parameter the type of its parameters
  */
-record OwnerMethod(Invoker invoker, Class<?> parameter) {
+record OwnerMethod(Invoker invoker, Class<?> parameter, Method method) {
     /**
      * Finds it.
      *
@@ -49,7 +49,7 @@ record OwnerMethod(Invoker invoker, Class<?> parameter) {
                         throw new IllegalArgumentException(
                                 place + ": the annotated field is static, so " + name + " must be static too");
                     }
-                    return new OwnerMethod(invoker(lookup, each, place), each.getParameterTypes()[0]);
+                    return new OwnerMethod(invoker(lookup, each, place), each.getParameterTypes()[0], each);
                 }
             }
         }

@@ -15,4 +15,24 @@ public interface PoolMXBean {
 
     @Description("How many instances get no calls for a while, or are down")
     int getEjected();
+
+    @Description("Sends no new calls to the member with this id")
+    default void drain(String id) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Description("Returns the drained member with this id to service")
+    default void resume(String id) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Description("Sends all calls to the member with this id first, while it is healthy")
+    default void prefer(String id) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Description("Lets the strategy choose the member again")
+    default void clearPreference() {
+        throw new UnsupportedOperationException();
+    }
 }

@@ -21,19 +21,14 @@ final class PoolWarnings {
     private final FieldPlan plan;
     private final Set<String> told = ConcurrentHashMap.newKeySet();
     private final AtomicInteger renewals = new AtomicInteger();
-    private volatile boolean looked;
 
     PoolWarnings(FieldPlan plan) {
         this.plan = plan;
     }
 
-    boolean hasLooked() {
-        return looked;
-    }
-
     /** A group has other instances than before. */
     void look(Roster now, @Nullable Roster before, Environment environment) {
-        looked = true;
+
         Arrays.stream(now.instances())
                 .map(Object::getClass)
                 .distinct()

@@ -36,6 +36,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
 
     private final PoolLifelines lifelines;
     private final boolean votes;
+    private final boolean ofReplicas;
 
     /** The names of the instances, and the size of the largest group, when there last was one. */
     private volatile List<String> instances = List.of();
@@ -49,6 +50,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         Site field = plan.site();
         lifelines = new PoolLifelines(environment);
         votes = plan.strategy() == Strategy.VOTE;
+        ofReplicas = plan.isOfReplicas();
         this.environment = environment;
         meters = new MeterSet(environment.metrics(), field.owner().getName() + "." + field.member());
         meters.gauge(Catalogue.INSTANCES, this::getInUse, "inUse");
@@ -97,10 +99,8 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     /** Of all objects of the class together. */
     @Override
     public List<Lifetimes> lifetimes(long now, long windowNanos) {
-        List<Roster> rosters = groups().stream()
-                .map(each -> each.present(environment))
-                .filter(Objects::nonNull)
-                .toList();
+        List<Roster> rosters =
+                groups().stream().map(Group::present).filter(Objects::nonNull).toList();
         if (!rosters.isEmpty()) {
             instances = rosters.stream()
                     .flatMap(each -> each.records().stream())
@@ -133,6 +133,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
                 each.line = lifelines.add(subject(each), group, each.lifeline);
             }
         }
+        left.forEach(group.routing()::left);
         left.stream().map(each -> each.line).filter(Objects::nonNull).forEach(PoolLifelines.Line::end);
         if (before == null && instances.isEmpty()) {
             instances = now.records().stream().map(this::subject).toList();
@@ -171,6 +172,42 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         return (int) members().stream()
                 .filter(each -> each.state() == State.EJECTED || each.state() == State.DOWN)
                 .count();
+    }
+
+    @Override
+    public void drain(String id) {
+        having(id).forEach(each -> each.drain(id));
+    }
+
+    @Override
+    public void resume(String id) {
+        having(id).forEach(each -> each.resume(id));
+    }
+
+    @Override
+    public void prefer(String id) {
+        having(id).forEach(each -> each.prefer(id));
+    }
+
+    @Override
+    public void clearPreference() {
+        controls().forEach(Pool::clearPreference);
+    }
+
+    /** Returns the pools with a member, or else all, so that the first reports the valid ids. */
+    private List<Pool> having(String id) {
+        List<Pool> found = controls().stream()
+                .filter(each ->
+                        each.members().stream().anyMatch(member -> member.name().equals(id)))
+                .toList();
+        return found.isEmpty() ? controls() : found;
+    }
+
+    private List<Pool> controls() {
+        if (ofReplicas) {
+            throw new UnsupportedOperationException("Replicas of a class cannot be drained or preferred");
+        }
+        return groups().stream().map(Pool::new).toList();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.reknit.Probe;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.time.Nanos;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -14,6 +15,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the {@link Probe} of an interface asks for, checked. */
@@ -43,25 +45,40 @@ record ProbePlan(Invoker invoker, long intervalNanos, long timeoutNanos, int ris
             throw new IllegalArgumentException("Probe on " + place
                     + ": the method must have no parameters and return boolean, void, InetSocketAddress or URI");
         }
-        Probe probe = method.getAnnotation(Probe.class);
-        Violation.refuseAny(ProbeNumbers.of(probe).violations(), "Probe", place);
         try {
-            return new ProbePlan(
-                    Invoker.of(lookup, method),
-                    Nanos.of(probe.interval(), probe.intervalUnit()),
-                    Nanos.of(probe.timeout(), probe.timeoutUnit()),
-                    probe.rise(),
-                    probe.fall(),
-                    probe.phi());
+            Invoker invoker = Invoker.of(lookup, method);
+            return of((owner, instance) -> invoker.invoke(instance[0], new Object[0]), method);
         } catch (IllegalAccessException denied) {
             throw new IllegalArgumentException(
                     "Probe on " + place + " cannot be called; " + OpenPackages.cure(type), denied);
         }
     }
 
+    /** Returns the probe of an invoker that takes the field's object and an instance. */
+    static ProbePlan of(Invoker invoker, Method method) {
+        Probe probe = method.isAnnotationPresent(Probe.class)
+                ? method.getAnnotation(Probe.class)
+                : SyntheticAnnotation.of(Probe.class, Map.of());
+        Violation.refuseAny(
+                ProbeNumbers.of(probe).violations(),
+                "Probe",
+                method.getDeclaringClass().getName() + "." + method.getName());
+        return new ProbePlan(
+                invoker,
+                Nanos.of(probe.interval(), probe.intervalUnit()),
+                Nanos.of(probe.timeout(), probe.timeoutUnit()),
+                probe.rise(),
+                probe.fall(),
+                probe.phi());
+    }
+
+    static boolean isResult(Class<?> boxed) {
+        return RESULTS.stream().anyMatch(each -> OwnerMethod.boxed(each) == boxed);
+    }
+
     /** Probes an instance; throws if it is not up. */
-    void probe(Object instance) throws Throwable {
-        Object result = invoker.invoke(instance, new Object[0]);
+    void probe(@Nullable Object owner, Object instance) throws Throwable {
+        Object result = invoker.invoke(owner, new Object[] {instance});
         int millis = (int) Math.max(1, Math.min(timeoutNanos / 1_000_000, Integer.MAX_VALUE));
         if (Boolean.FALSE.equals(result)) {
             throw new IOException("the probe returned false");

@@ -1,120 +1,230 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.Strategy;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.event.InstanceEvent;
-import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.ref.WeakReference;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the instances of a group, all at once in each interval, for as long as the group is in use. A probe that is still going on is not
- * begun again.
+ * Probes the members of a group when they join and once in each interval, until it is stopped or the group is garbage
+ * collected. A member has one probe at a time. Thread-safe.
  */
 final class Prober {
     /** Each probe that ignores its interrupt keeps a thread. */
     private static final int MOST_UNDER_WAY = 8;
 
-    private final WeakReference<Group> group;
-    private final ProbePlan plan;
-    private final Site site;
-    private final Environment environment;
+    private final Group group;
+    private volatile boolean stopped;
 
-    /** When the next round is due. */
-    private volatile long due;
+    /** The next round; null while there is none. Guarded by this. */
+    private @Nullable Cancellable next;
 
-    Prober(Group group, ProbePlan plan, Site site, Environment environment) {
-        this.group = new WeakReference<>(group);
-        this.plan = plan;
-        this.site = site;
-        this.environment = environment;
-        this.due = now();
+    Prober(Group group) {
+        this.group = group;
     }
 
-    /** Begins. */
-    void start() {
-        environment.scheduler().schedule(0, this::round);
-    }
-
-    private void round() {
-        Group probed = group.get();
-        if (probed == null) {
-            return;
-        }
-        long now = now();
-        boolean late = now - due > plan.intervalNanos() / 2;
-        due = now + plan.intervalNanos();
-        environment.scheduler().schedule(plan.intervalNanos(), this::round);
-        Roster all = probed.present(environment);
-        for (int i = 0; all != null && i < all.size(); i++) {
-            MemberRecord record = all.record(i);
-            Pulse pulse = record.pulse(plan);
-            String silent = pulse.judge(now, late);
-            if (silent != null) {
-                down(probed, record, silent);
-            }
-            if (!pulse.begin()) {
-                continue;
-            }
-            if (pulse.underWay.get() < MOST_UNDER_WAY) {
-                probe(probed, record, pulse);
-            } else {
-                failed(probed, record, pulse, "earlier probes do not end, though they were interrupted");
-            }
+    /** Schedules the next round, unless that is done. */
+    synchronized void start(FieldPlan plan) {
+        ProbePlan probe = plan.probe();
+        if (probe != null && next == null && !stopped) {
+            next = schedule(new WeakReference<>(this), plan.environment(), probe.intervalNanos());
         }
     }
 
-    private void probe(Group probed, MemberRecord record, Pulse pulse) {
-        AtomicBoolean ended = new AtomicBoolean();
-        CapturedContext own = CapturedContext.of(environment, site.owner());
-        DetachedAttempt attempt = new DetachedAttempt(own, () -> {
-            plan.probe(record.instance());
-            return null;
-        });
-        Cancellable timer = environment.scheduler().schedule(plan.timeoutNanos(), () -> {
-            if (ended.compareAndSet(false, true)) {
-                attempt.interrupt();
-                failed(probed, record, pulse, "a probe took longer than " + Nanos.text(plan.timeoutNanos()));
+    /** Moves the rounds to the environment of the first call, which in a test may not be that of the constructor. */
+    synchronized void restart(FieldPlan plan) {
+        if (next != null && plan.environment() != Environment.system()) {
+            next.cancel();
+            next = null;
+        }
+        start(plan);
+    }
+
+    private static Cancellable schedule(WeakReference<Prober> reference, Environment environment, long nanos) {
+        long due = environment.clock().nanoTime() + nanos;
+        return environment.scheduler().schedule(nanos, () -> {
+            Prober prober = reference.get();
+            if (prober != null) {
+                within(environment, () -> prober.round(environment.clock().nanoTime() - due > nanos / 2));
             }
         });
-        pulse.underWay.incrementAndGet();
-        attempt.whenComplete((none, failure) -> {
-            pulse.underWay.decrementAndGet();
-            if (!ended.compareAndSet(false, true)) {
+    }
+
+    /** Runs a callback of a timer or of another thread in the environment of its pool. */
+    static void within(Environment environment, Runnable callback) {
+        try (Environment.Binding ignored = environment == Environment.current() ? () -> {} : environment.bind()) {
+            callback.run();
+        }
+    }
+
+    void stop() {
+        synchronized (this) {
+            stopped = true;
+            if (next != null) {
+                next.cancel();
+            }
+        }
+        admitAll();
+    }
+
+    private void admitAll() {
+        Roster all = group.latest();
+        if (all != null) {
+            all.records().stream()
+                    .filter(each -> !each.isUp())
+                    .forEach(each -> group.health(group.plan()).up(all, each));
+            all.ready.complete(null);
+        }
+    }
+
+    /** Keeps calls away from the members of a new roster that were never probed. */
+    void hold(FieldPlan plan, Roster all) {
+        if (plan.probe() != null && !stopped) {
+            all.records().stream().filter(each -> !each.listed).forEach(each -> each.starting = true);
+        }
+        all.records().forEach(each -> each.listed = true);
+    }
+
+    /** Probes the new members of a roster that has taken effect. */
+    void joined(FieldPlan plan, Roster all, @Nullable Roster before) {
+        if (before != null) {
+            var unused = all.ready.thenRun(() -> before.ready.complete(null));
+            if (all.records().stream().anyMatch(MemberRecord::isUp) && plan.strategy() != Strategy.VOTE) {
+                all.ready.complete(null);
+            }
+        }
+        checkReady(plan, all);
+        all.records().stream().filter(each -> each.starting && !each.probed).forEach(each -> probe(plan, each));
+    }
+
+    /** Calls can begin once the member that comes first is known; votes once all are. */
+    private static void checkReady(FieldPlan plan, Roster all) {
+        for (MemberRecord each : all.records()) {
+            if (each.starting && !each.probed) {
                 return;
             }
-            timer.cancel();
-            if (failure != null) {
-                failed(probed, record, pulse, Fields.describe(Stages.unwrapped(failure)));
-            } else if (pulse.succeeded(now())) {
-                probed.up(record, environment);
-                if (environment.wants(InstanceEvent.Up.class)) {
-                    environment.publish(new InstanceEvent.Up(site, record.name()));
-                }
+            if (each.isUp() && plan.strategy() != Strategy.VOTE) {
+                break;
+            }
+        }
+        all.ready.complete(null);
+    }
+
+    /** Blocks until a roster is ready, at most for the timeout of a probe. */
+    static void await(FieldPlan plan, Roster all) {
+        ProbePlan probe = plan.probe();
+        if (probe == null || all.ready.isDone()) {
+            return;
+        }
+        try {
+            all.ready.get(probe.timeoutNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | java.util.concurrent.TimeoutException late) {
+            all.ready.complete(null);
+        }
+    }
+
+    private void round(boolean late) {
+        FieldPlan plan = group.plan();
+        synchronized (this) {
+            next = null;
+            start(plan);
+        }
+        ProbePlan probe = plan.probe();
+        if (probe == null || stopped) {
+            admitAll();
+            return;
+        }
+        Roster all = group.present();
+        for (int i = 0; all != null && i < all.size(); i++) {
+            MemberRecord record = all.record(i);
+            String silent = record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
+            if (silent != null) {
+                group.health(plan).down(all, record);
+                plan.environment().publish(new InstanceEvent.Down(plan.site(), record.name(), silent));
+            }
+            probe(plan, record);
+        }
+    }
+
+    private void probe(FieldPlan plan, MemberRecord record) {
+        Pulse pulse = record.pulse(Objects.requireNonNull(plan.probe()));
+        if (!pulse.begin()) {
+            return;
+        }
+        if (pulse.underWay.get() >= MOST_UNDER_WAY) {
+            ended(plan, record, pulse, "earlier probes do not end, though they were interrupted");
+        } else if (plan.environment().scheduler() == SystemTime.INSTANCE) {
+            // The scheduler adds threads only while its tasks block, so many quick probes share a few.
+            plan.environment()
+                    .scheduler()
+                    .schedule(0, () -> attempt(plan, record, pulse).runHere());
+        } else {
+            attempt(plan, record, pulse).start();
+        }
+    }
+
+    private DetachedAttempt attempt(FieldPlan plan, MemberRecord record, Pulse pulse) {
+        ProbePlan probe = Objects.requireNonNull(plan.probe());
+        Environment environment = plan.environment();
+        CompletableFuture<@Nullable String> problem = new CompletableFuture<>();
+        DetachedAttempt attempt =
+                new DetachedAttempt(CapturedContext.of(environment, plan.site().owner()), () -> {
+                    try {
+                        probe.probe(group.owner(), record.instance());
+                        return problem.complete(null);
+                    } catch (Throwable failure) {
+                        return problem.complete(Redaction.of(Fields.describe(failure)));
+                    }
+                });
+        Cancellable timer = environment.scheduler().schedule(probe.timeoutNanos(), () -> {
+            if (problem.complete("a probe took longer than " + Nanos.text(probe.timeoutNanos()))) {
+                attempt.interrupt();
             }
         });
-        attempt.start();
+        problem.thenAccept(reason -> {
+            timer.cancel();
+            within(environment, () -> ended(plan, record, pulse, reason));
+        });
+        pulse.underWay.incrementAndGet();
+        attempt.whenComplete((none, failure) -> pulse.underWay.decrementAndGet());
+        return attempt;
     }
 
-    private void failed(Group probed, MemberRecord record, Pulse pulse, String reason) {
-        if (pulse.failed()) {
-            down(probed, record, reason);
+    private void ended(FieldPlan plan, MemberRecord record, Pulse pulse, @Nullable String problem) {
+        if (stopped) {
+            return;
         }
-    }
-
-    private void down(Group probed, MemberRecord record, String reason) {
-        probed.down(record, now());
-        if (environment.wants(InstanceEvent.Down.class)) {
-            environment.publish(new InstanceEvent.Down(site, record.name(), reason));
+        Roster all = Objects.requireNonNull(group.latest());
+        boolean changed =
+                problem == null ? pulse.succeeded(plan.environment().clock().nanoTime()) : pulse.failed();
+        if (problem == null && (changed || !record.down)) {
+            group.health(plan).up(all, record);
+        } else if (problem != null && (changed || record.down)) {
+            group.health(plan).down(all, record);
         }
-    }
-
-    private long now() {
-        return environment.clock().nanoTime();
+        record.probed = true;
+        if (changed) {
+            plan.environment()
+                    .publish(
+                            problem == null
+                                    ? new InstanceEvent.Up(plan.site(), record.name())
+                                    : new InstanceEvent.Down(plan.site(), record.name(), problem));
+        }
+        // Read again: a roster that replaced it meanwhile may have missed this probe.
+        checkReady(plan, Objects.requireNonNull(group.latest()));
     }
 }

@@ -2,6 +2,8 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Redundant;
 import dev.reknit.ResultRejectedException;
+import dev.reknit.Verdict;
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Guarded;
 import dev.reknit.runtime.Guarded.ResultTest;
@@ -33,6 +35,7 @@ final class RecoveryBlock implements Policy {
     private final List<Alternate> alternates;
     private final FailoverRule rule;
     private final String acceptName;
+    private final boolean rethrows;
     private final @Nullable ResultTest accept;
 
     /** A method that stands in for the guarded one. */
@@ -58,6 +61,7 @@ final class RecoveryBlock implements Policy {
                 .toList();
         rule = FailoverRule.of(redundant);
         acceptName = redundant.accept();
+        rethrows = redundant.rethrow();
         accept = acceptName.isEmpty() ? null : test(method, acceptName);
         meters = new RedundantMeters(context.meters());
     }
@@ -98,35 +102,48 @@ final class RecoveryBlock implements Policy {
         return alternates;
     }
 
-    /**
-     * What failed in an attempt: what it threw, what the test threw, or that the test did not
-     * accept the result; null if nothing did.
-     */
+    /** Classifies the outcome of an attempt; returns null for a good result. An exception of the test is a failure. */
     @Nullable
-    Throwable failure(Run run, String attempted) {
+    FailedAttempt assess(Run run, String attempted) {
         Throwable thrown = run.failure();
-        if (thrown != null || accept == null) {
-            return thrown;
+        if (thrown != null) {
+            return new FailedAttempt(Fault.THREW, thrown, run.verdict(), null);
+        }
+        if (!run.verdict().isAnswer()) {
+            return FailedAttempt.ofResult(run.method().site() + ": " + attempted, run.value(), run.verdict());
         }
         try {
-            return accept.test(run.self(), run.value())
-                    ? null
-                    : new ResultRejectedException(
-                            run.method().site() + ": the result of " + attempted + " was not accepted by " + acceptName,
-                            run.value());
+            if (accept == null || accept.test(run.self(), run.value())) {
+                return null;
+            }
+            String message =
+                    run.method().site() + ": the result of " + attempted + " was not accepted by " + acceptName;
+            return new FailedAttempt(
+                    Fault.WRONG, new ResultRejectedException(message, run.value()), Verdict.TRANSIENT, null);
         } catch (Throwable broken) {
-            return broken;
+            return new FailedAttempt(Fault.THREW, broken, Verdict.TRANSIENT, null);
         }
+    }
+
+    boolean rethrows() {
+        return rethrows;
     }
 
     /**
      * Whether a failure leads to the next alternate; a rejected result always does, unless the
      * thread is to stop.
      */
-    boolean leadsOn(Throwable failure, Run run) {
+    boolean leadsOn(FailedAttempt attempt, Run run) {
+        // An alternate works differently, so it may succeed after a permanent failure.
+        Repeat condition = attempt.verdict().repeat();
+        if (attempt.verdict().isAnswer()
+                || !run.permits(condition == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : condition)) {
+            return false;
+        }
+        Throwable failure = attempt.failure();
         boolean callerWaits = !run.method().asynchronous();
         return failure instanceof ResultRejectedException
                 ? !FailoverRule.stops(failure, callerWaits)
-                : rule.leadsOn(failure, callerWaits);
+                : rule.leadsOn(run.classification(), failure, callerWaits);
     }
 }

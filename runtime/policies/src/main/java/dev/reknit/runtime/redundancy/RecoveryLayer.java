@@ -33,35 +33,38 @@ final class RecoveryLayer implements Layer {
     }
 
     @Override
-    public long after() {
-        Throwable failure = block.failure(run, attempted);
-        if (failure == null) {
+    public long after() throws Throwable {
+        FailedAttempt attempt = block.assess(run, attempted);
+        if (attempt == null) {
             block.meters().ended(true, next == 0);
             return PASS;
         }
-        run.fail(failure);
-        if (!block.leadsOn(failure, run)) {
-            failures.attachTo(failure);
-            return failed();
+        run.fail(attempt.failure());
+        String end = null;
+        if (block.leadsOn(attempt, run)) {
+            failures.add(attempted, attempt.failure());
+            end = obstacle();
+            if (end == null) {
+                goOver(block.alternates().get(next++), attempt.failure());
+                return 0;
+            }
         }
-        failures.add(attempted, failure);
-        if (next == block.alternates().size()) {
-            run.fail(failures.allFailed(run.method().site() + ": the method and every alternate failed"));
-            return failed();
+        block.meters().ended(false, next == 0);
+        if (end == null || block.rethrows()) {
+            run.succeed(attempt.deliver(failures));
+        } else {
+            run.fail(failures.allFailed(run.method().site() + ": " + end));
         }
-        String unread = run.rewind();
-        if (unread != null) {
-            run.fail(failures.allFailed(
-                    run.method().site() + ": the method failed, and no alternate can be tried: " + unread));
-            return failed();
-        }
-        goOver(block.alternates().get(next++), failure);
-        return 0;
+        return PASS;
     }
 
-    private long failed() {
-        block.meters().ended(false, next == 0);
-        return PASS;
+    /** Prepares the next alternate; returns the reason if there can be none, and otherwise null. */
+    private @Nullable String obstacle() {
+        if (next == block.alternates().size()) {
+            return "the method and every alternate failed";
+        }
+        String unread = run.rewind();
+        return unread == null ? null : "the method failed, and no alternate can be tried: " + unread;
     }
 
     @Override

@@ -2,11 +2,13 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.event.Site;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +72,11 @@ public final class RedundantField {
         FrontWriter.Factory known = factory();
         // A test that makes no call would find the timer left behind.
         if (probed && Environment.current() == Environment.system()) {
-            group.probeSoon(Environment.system());
+            try {
+                group.prober().start(plan());
+            } catch (RuntimeException invalid) {
+                // Each call reports it.
+            }
         }
         if (known != null) {
             try {
@@ -94,7 +100,9 @@ public final class RedundantField {
             synchronized (this) {
                 if (!generated) {
                     factory = FrontWriter.generate(lookup, field().getType());
-                    probed = PoolWarnings.hasProbe(field().getType());
+                    Redundant written = field().getAnnotation(Redundant.class);
+                    probed = PoolWarnings.hasProbe(field().getType())
+                            || (written != null && !written.probe().isEmpty());
                     generated = true;
                 }
             }
@@ -107,25 +115,48 @@ public final class RedundantField {
         return Environment.current() == Environment.system() ? groups.getAndIncrement() : 0;
     }
 
-    /** What the annotation asks for; the same object at each call that succeeds. */
+    /** Returns the plan for the current environment and configuration. */
     FieldPlan plan() {
         FieldPlan known = plan;
-        return known != null ? known : link();
+        return known != null && known.isCurrent() ? known : link();
     }
 
-    private synchronized FieldPlan link() {
-        FieldPlan known = plan;
-        if (known == null) {
-            Redundant annotation = field().getAnnotation(Redundant.class);
-            if (annotation == null) {
+    /** An invalid configuration is reported, and leaves the previous plan, or the annotation as written, in force. */
+    private FieldPlan link() {
+        Environment environment = Environment.current();
+        AtomicReference<@Nullable FieldPlan> latest = environment
+                .states()
+                .ofField(site, Linked.class, () -> new Linked(new AtomicReference<>()))
+                .plan();
+        FieldPlan known = latest.get();
+        if (known == null || !known.isCurrent()) {
+            Redundant written = field().getAnnotation(Redundant.class);
+            if (written == null) {
                 throw new IllegalStateException(
                         site + " has no annotation @Redundant at run time; weave the class anew");
             }
-            known = FieldPlan.of(lookup, site, field(), annotation);
-            plan = known;
+            int version = GuardedField.configurationVersion();
+            GuardedField configured = new GuardedField(lookup, field(), environment, true);
+            try {
+                known = FieldPlan.of(lookup, site, field(), configured, written);
+                known.activate(version);
+            } catch (IllegalArgumentException invalid) {
+                known = known != null
+                        ? known
+                        : FieldPlan.of(
+                                lookup, site, field(), new GuardedField(lookup, field(), environment, false), written);
+                known.activate(version);
+                configured.reject(invalid);
+            }
+            latest.set(known);
         }
+        // The class would keep the environment of a test alive.
+        plan = environment == Environment.system() ? known : null;
         return known;
     }
+
+    /** The plan of the field in one environment. */
+    private record Linked(AtomicReference<@Nullable FieldPlan> plan) {}
 
     private Field field() {
         Field known = field;

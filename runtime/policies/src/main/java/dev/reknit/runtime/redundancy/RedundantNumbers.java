@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Violation;
+import dev.reknit.runtime.budget.BudgetNumbers;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -60,6 +61,13 @@ public record RedundantNumbers(
         require(timeout >= 0, "timeout", timeout, "0 (any time) or more", found);
         require(delay >= 0, "delay", delay, "0 or more", found);
         require(isFinite(tolerance), "tolerance", tolerance, "0 or more", found);
+        return found;
+    }
+
+    /** Returns the limits on attempts that are out of range. */
+    public static List<Violation> limitViolations(long maxAttempts, double budgetRatio, double budgetFloor) {
+        List<Violation> found = new ArrayList<>(new BudgetNumbers(budgetRatio, budgetFloor).violations());
+        require(maxAttempts >= 0, "maxAttempts", maxAttempts, "0 (all instances) or more", found);
         return found;
     }
 

@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Redundant;
 import dev.reknit.ResultRejectedException;
+import dev.reknit.runtime.Classification;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.redundancy.Ballot.Vote;
 import java.lang.invoke.MethodHandles;
@@ -62,7 +63,7 @@ public final class ReplicaPool {
      * @param alike which answers agree though they are not equal
      */
     public Round round(Method method, BiPredicate<Object, Object> alike) {
-        return new Round(group.failover(plan, plan.target(method), NO_ARGUMENTS), alike);
+        return new Round(new Failover(group, plan, plan.target(method), NO_ARGUMENTS), alike);
     }
 
     /** What the replicas make of one call, each at most once. For one thread. */
@@ -79,13 +80,13 @@ public final class ReplicaPool {
 
         /** Whether a replica is not ejected. */
         public boolean isFit(int replica) {
-            if (group.isClean()) {
+            if (group.health(plan).ejections().clean()) {
                 return true;
             }
             BitSet known = fit;
             if (known == null) {
                 known = new BitSet();
-                for (Failover.Choice each : failover.nextAll()) {
+                for (Choice each : failover.nextAll()) {
                     known.set(each.index());
                 }
                 fit = known;
@@ -100,7 +101,7 @@ public final class ReplicaPool {
 
         /** Whether a failure leads to the next replica. */
         public boolean leadsOn(Throwable failure) {
-            return plan.rule().leadsOn(failure, true);
+            return plan.rule().leadsOn(Classification.DEFAULT, failure, true);
         }
 
         /** Whether a failure is part of stopping this thread. */
@@ -128,7 +129,7 @@ public final class ReplicaPool {
 
         /** Another replica is the primary, which took so long. */
         public void failedOver(long nanos) {
-            group.numbers().failedOver(nanos);
+            group.health(plan).numbers().failedOver(nanos);
         }
 
         /** What the caller gets when all have failed. */

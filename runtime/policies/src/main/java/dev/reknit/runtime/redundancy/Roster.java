@@ -1,11 +1,12 @@
 package dev.reknit.runtime.redundancy;
 
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class Roster {
     private final Object[] instances;
     private final MemberRecord[] records;
-    private final int[] everyone;
+
+    /** Completes when calls need not wait for first probes any longer. */
+    final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
     /** A list with these instances that never changes; null if none was met. Any thread may find that out again. */
     private @Nullable Object fixed;
@@ -23,36 +26,67 @@ final class Roster {
     private Roster(Object[] instances, MemberRecord[] records) {
         this.instances = instances;
         this.records = records;
-        this.everyone = IntStream.range(0, instances.length).toArray();
     }
 
     /**
-     * Makes a roster.
+     * Creates a roster. Instances that the previous one has keep their records, and so their ids.
      *
      * @param instances each once
-     * @param before the one before; null if this is the first
-     * @param now since when instances that are new are known
+     * @param listing where they come from; null unless that is {@link Members}
+     * @param before null for the first roster
      */
-    static Roster of(Object[] instances, @Nullable Roster before, long now) {
+    static Roster of(
+            Object[] instances,
+            Members.@Nullable Listing listing,
+            @Nullable Roster before,
+            FieldPlan plan,
+            @Nullable Object owner,
+            long now) {
+        Map<Object, DiscoveredMember> discovered = listing == null ? new IdentityHashMap<>(0) : listing.byInstance();
         Map<Object, MemberRecord> known = new IdentityHashMap<>();
         if (before != null) {
-            for (MemberRecord each : before.records) {
-                known.put(each.instance(), each);
-            }
+            before.records().forEach(each -> known.put(each.instance(), each));
         }
         MemberRecord[] records = new MemberRecord[instances.length];
+        Set<String> names = new HashSet<>();
+        Set<Integer> seeds = new HashSet<>();
         for (int i = 0; i < records.length; i++) {
             MemberRecord record = known.get(instances[i]);
-            if (record == null) {
-                record = new MemberRecord(instances[i], i, now);
+            if (record != null && record.isOf(discovered.get(instances[i]))) {
+                records[i] = record;
+                names.add(record.name());
+                seeds.add(record.id().seed());
+            }
+        }
+        for (int i = 0; i < records.length; i++) {
+            if (records[i] == null) {
+                DiscoveredMember member = discovered.get(instances[i]);
+                records[i] = new MemberRecord(
+                        instances[i], plan.id(owner, instances[i], member).unique(i, names, seeds), member, now);
+                if (member != null) {
+                    member.joinPool(plan.lendsResources());
+                }
                 if (before != null) {
-                    record.warmUp(now);
-                    record.behind = true;
+                    records[i].warmUp(now);
+                    records[i].behind = true;
                 }
             }
-            records[i] = record;
         }
         return new Roster(instances, records);
+    }
+
+    /** Returns whether a source has this size and this instance at one index, which takes constant time. */
+    boolean holdsAt(Object given, int index) {
+        if (given instanceof Object[] array) {
+            return array.length == instances.length && array[index] == instances[index];
+        }
+        try {
+            return InstanceReader.isIndexed(given)
+                    && ((List<?>) given).size() == instances.length
+                    && ((List<?>) given).get(index) == instances[index];
+        } catch (IndexOutOfBoundsException shrunk) {
+            return false;
+        }
     }
 
     /** Whether what a source gave has the same instances in the same order, as far as that can be said without a copy. */
@@ -100,11 +134,6 @@ final class Roster {
         return instances;
     }
 
-    /** The index of each instance; not to be changed. */
-    int[] everyone() {
-        return everyone;
-    }
-
     int size() {
         return instances.length;
     }
@@ -127,33 +156,12 @@ final class Roster {
         return -1;
     }
 
-    /** The less busy of two that are drawn; of one, that. */
-    MemberRecord lessLoaded(RandomGenerator random) {
-        // Each half of one draw is a fraction of the size, which takes no division.
-        long drawn = random.nextLong();
-        int size = records.length;
-        int one = (int) ((drawn >>> Integer.SIZE) * size >>> Integer.SIZE);
-        int later = one + 1 + (int) (Integer.toUnsignedLong((int) drawn) * (size - 1) >>> Integer.SIZE);
-        int other = later < size ? later : later - size;
-        return records[other].running.get() < records[one].running.get() ? records[other] : records[one];
-    }
-
     /** Which instances a probe says are down. */
     boolean[] down() {
         boolean[] down = new boolean[records.length];
         for (int i = 0; i < down.length; i++) {
-            down[i] = records[i].down;
+            down[i] = !records[i].isUp();
         }
         return down;
-    }
-
-    /** Whether a probe says that any is down. */
-    boolean hasDown() {
-        for (MemberRecord each : records) {
-            if (each.down) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -136,7 +136,7 @@ record Selector(
         int hash = hash(wanted);
         double highest = Double.NEGATIVE_INFINITY;
         for (int each : candidates) {
-            double drawn = fraction(hash, roster.record(each).name().hashCode());
+            double drawn = fraction(hash, roster.record(each).id().seed());
             double score = weight(each) == 0 ? Double.NEGATIVE_INFINITY : -weight(each) / Math.log(drawn);
             if (score > highest) {
                 highest = score;

@@ -20,9 +20,6 @@ final class Source {
     private final String place;
     private final Read read;
 
-    /** Null where a method gives the instances, or the field can be read by the lookup only. */
-    private final @Nullable Field field;
-
     /** Whether it is a final field that holds the collection itself. */
     private final boolean isFinal;
 
@@ -35,7 +32,7 @@ final class Source {
     private Source(String place, Read read, @Nullable Field field) {
         this.place = place;
         this.read = read;
-        this.field = field;
+
         this.isFinal = field != null
                 && Modifier.isFinal(field.getModifiers())
                 && Collection.class.isAssignableFrom(field.getType());
@@ -87,7 +84,8 @@ final class Source {
         try {
             if (member instanceof Method method) {
                 Invoker invoker = Invoker.of(lookup, method);
-                return owner -> invoker.invoke(owner, new Object[0]);
+                Object[] none = {};
+                return owner -> invoker.invoke(owner, none);
             }
             Field field = (Field) member;
             OpenPackages.share(field.getDeclaringClass());
@@ -102,25 +100,6 @@ final class Source {
             throw new IllegalArgumentException(
                     place + ": " + member + " cannot be read; " + OpenPackages.cure(member.getDeclaringClass()),
                     denied);
-        }
-    }
-
-    /**
-     * What a field holds, if that is a list or an array that can be read without a copy; null otherwise, and where a method gives
-     * the instances, which is not to be called twice for one call.
-     */
-    @Nullable
-    Object peek(@Nullable Object owner) {
-        Field own = field;
-        if (own == null) {
-            return null;
-        }
-        try {
-            Object given = own.get(owner);
-            Object known = given instanceof Members<?> members ? members.current() : given;
-            return known instanceof Object[] || (known != null && InstanceReader.isIndexed(known)) ? known : null;
-        } catch (IllegalAccessException | RuntimeException unreadable) {
-            return null; // reading it in full tells why
         }
     }
 
@@ -144,9 +123,7 @@ final class Source {
             if (given instanceof Supplier<?> supplier && !(given instanceof Iterable<?>)) {
                 given = supplier.get();
             }
-            if (given instanceof Members<?> members) {
-                given = members.current();
-            }
+
         } catch (RuntimeException | Error own) {
             throw own;
         } catch (Throwable checked) {

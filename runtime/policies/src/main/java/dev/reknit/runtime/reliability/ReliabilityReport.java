@@ -1,6 +1,8 @@
 package dev.reknit.runtime.reliability;
 
 import dev.reknit.runtime.reliability.Estimate.Range;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -24,7 +26,12 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
                 "SUBJECT",
                 "FAILURES",
                 "MTBF",
-                String.format(Locale.ROOT, "%.0f %% BETWEEN", 100 * confidence),
+                BigDecimal.valueOf(confidence)
+                                .movePointRight(2)
+                                .round(MathContext.DECIMAL32)
+                                .stripTrailingZeros()
+                                .toPlainString()
+                        + " % BETWEEN",
                 "MTTR",
                 "AVAILABLE",
                 "EXPECTED",
@@ -60,8 +67,12 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
         return Structure.atLeast(pool.needed(), instances);
     }
 
+    /** Adds decimals as needed to show all nines of a share below 1. */
     private static String percent(double share) {
-        return Double.isNaN(share) ? "-" : String.format(Locale.ROOT, "%.2f %%", 100 * share);
+        int decimals = share < 1 ? (int) Math.ceil(-Math.log10(100 * (1 - share)) - 1e-6) : 0;
+        return Double.isNaN(share)
+                ? "-"
+                : String.format(Locale.ROOT, "%." + Math.max(2, Math.min(decimals, 9)) + "f %%", 100 * share);
     }
 
     /** The first column to the left, all others to the right, two blanks between them. */

@@ -1,8 +1,8 @@
 package dev.reknit.runtime.retry;
 
-import dev.reknit.RetryAfter;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** How long to wait before each retry. A pure function of its arguments. */
 record BackoffDelays(RetrySettings settings) {
@@ -11,12 +11,12 @@ record BackoffDelays(RetrySettings settings) {
      * The wait before a retry.
      *
      * @param retry the number of the retry, from 1
-     * @param failure what the last attempt threw; null for a result that was not accepted
+     * @param requested the minimum wait that the callee asked for; zero for none
      * @return nanoseconds, 0 or more
      */
-    long before(int retry, @Nullable Throwable failure, RandomGenerator random) {
+    long before(int retry, Duration requested, RandomGenerator random) {
         long wait = grown(retry);
-        long hint = hint(failure);
+        long hint = TimeUnit.NANOSECONDS.convert(requested);
         return hint > 0 ? Math.max(wait, hint) : withJitter(wait, random);
     }
 
@@ -53,16 +53,5 @@ record BackoffDelays(RetrySettings settings) {
         long low = Math.max(0, wait - jitter);
         long high = wait > Long.MAX_VALUE - 1 - jitter ? Long.MAX_VALUE - 1 : wait + jitter;
         return low == high ? low : random.nextLong(low, high + 1);
-    }
-
-    private static long hint(@Nullable Throwable failure) {
-        if (!(failure instanceof RetryAfter hinted)) {
-            return 0;
-        }
-        try {
-            return hinted.retryAfter().toNanos();
-        } catch (ArithmeticException tooLong) {
-            return Long.MAX_VALUE;
-        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.retry;
 
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Layer;
@@ -75,7 +76,13 @@ final class RetryLayer implements Layer {
             return PASS;
         }
         if (!policy.callsForRetry(run)) {
-            ended(run.failure() == null ? End.VALUE : End.NOT_RETRYABLE);
+            ended(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
+            return PASS;
+        }
+        // Only a result that Retry.on rejects arrives here with NEVER.
+        Repeat condition = run.verdict().repeat();
+        if (!run.permits(condition == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : condition)) {
+            gaveUp("call is not idempotent and may have been executed", End.NOT_RETRYABLE);
             return PASS;
         }
         int most = policy.settings().maxRetries();
@@ -87,8 +94,8 @@ final class RetryLayer implements Layer {
             gaveUp(STOPPED, End.NOT_RETRYABLE);
             return PASS;
         }
-        long wait =
-                policy.waits().before(attempts, run.failure(), run.environment().random());
+        long wait = policy.waits()
+                .before(attempts, run.verdict().delay(), run.environment().random());
         String tooLate = tooLate(wait);
         if (tooLate != null) {
             gaveUp(tooLate, End.TOO_LATE);
@@ -146,8 +153,7 @@ final class RetryLayer implements Layer {
         count(end);
         attachEarlier();
         if (attempts > 1) {
-            Throwable failure = run.failure();
-            if (failure != null) {
+            if (end != End.VALUE) {
                 publishGaveUp("failure is not retried");
             } else if (run.wants(CallRecovered.class)) {
                 run.publish(new CallRecovered(run.method().site(), attempts));
@@ -186,6 +192,7 @@ final class RetryLayer implements Layer {
             earlier.removeFirst();
         }
         earlier.addLast(failure);
+        run.trackResultsOf(failure);
     }
 
     private void attachEarlier() {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.retry;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
@@ -136,9 +137,10 @@ final class RetryPolicy implements Policy {
     boolean callsForRetry(Run run) throws Throwable {
         Throwable failure = run.failure();
         if (failure == null) {
-            return again != null && again.test(run.self(), run.value());
+            return run.verdict().repeat() != Repeat.NEVER || (again != null && again.test(run.self(), run.value()));
         }
-        return matcher.matches(failure)
+        return run.classification().matches(matcher, failure)
+                && run.verdict().repeat() != Repeat.NEVER
                 && !FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class)
                 && mayHelp(failure, InterruptedException.class)
                 && mayHelp(failure, RefusedCallException.class);
@@ -148,6 +150,4 @@ final class RetryPolicy implements Policy {
     private boolean mayHelp(Throwable failure, Class<? extends Throwable> kind) {
         return !FailureMatcher.isCausedBy(failure, kind) || matcher.lists(kind);
     }
-
-    /** Whether the attempt failed by such a failure, be it that the method threw that in an exception of its own. */
 }

@@ -58,6 +58,7 @@ final class StageLayer implements Layer {
                 && deadline.leftNanos() == 0) {
             // Its work has blocked the thread that began it, so no timer was set.
             late = true;
+            stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));
         }
         return there ? stage : new Timed(stage, () -> timeUp(stage));
@@ -127,6 +128,7 @@ final class StageLayer implements Layer {
             if (decided.compareAndSet(false, true)) {
                 timer.cancel();
                 super.cancel(mayInterruptIfRunning);
+                stage.thenAccept(run::track);
                 Stages.cancel(stage, mayInterruptIfRunning);
             }
             return isCancelled();

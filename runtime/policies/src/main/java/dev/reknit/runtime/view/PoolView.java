@@ -19,7 +19,11 @@ public record PoolView(String field, String strategy, List<Member> members) {
         /** Its probes say that it is down. */
         DOWN,
         /** The next call, or one that is going on, decides whether it is back. */
-        ON_TRIAL
+        ON_TRIAL,
+        /** It waits for its first successful probe. */
+        STARTING,
+        /** An operator has taken it out of service. */
+        DRAINED
     }
 
     /**

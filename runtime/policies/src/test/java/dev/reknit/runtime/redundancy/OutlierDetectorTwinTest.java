@@ -26,7 +26,7 @@ class OutlierDetectorTwinTest {
     }
 
     private static void run(long seed) {
-        Random random = new Random(seed);
+        Random random = new Random(seed * 0x9e3779b97f4a7c15L); // Adjacent seeds begin with the same number.
         HealthSettings settings = new HealthSettings(
                 random.nextInt(4),
                 1 + random.nextInt(20),
@@ -92,6 +92,7 @@ class OutlierDetectorTwinTest {
     private static final class Twin {
         private final HealthSettings settings;
         private final Map<Integer, Patient> known = new HashMap<>();
+        private final Map<Integer, Long> demotedUntil = new HashMap<>();
         private Long origin;
 
         private record Patient(int failures, int ejections, long until, boolean trial) {}
@@ -125,6 +126,7 @@ class OutlierDetectorTwinTest {
         int choose(List<Integer> group, boolean[] tried, int turn, long now) {
             long time = time(now);
             known.keySet().retainAll(group);
+            demotedUntil.keySet().retainAll(group);
             while (away(group, now).size() > share(group)) {
                 int soonest = away(group, now).stream()
                         .min((a, b) -> Long.compare(known.get(a).until, known.get(b).until))
@@ -143,9 +145,20 @@ class OutlierDetectorTwinTest {
             }
             boolean panics = 100 * (group.size() - away(group, now).size()) < settings.panicPercent() * group.size();
             if (fit.isEmpty() || panics) {
-                return untried.get(turn % untried.size());
+                int doubtful = untried.get(turn % untried.size());
+                if (panics) {
+                    renewDemotion(group.get(doubtful), time);
+                }
+                return doubtful;
+            }
+            List<Integer> working = fit.stream()
+                    .filter(i -> demotedUntil.getOrDefault(group.get(i), time) <= time)
+                    .toList();
+            if (!working.isEmpty() && 100 * working.size() >= settings.panicPercent() * group.size()) {
+                fit = working;
             }
             int choice = fit.get(turn % fit.size());
+            renewDemotion(group.get(choice), time);
             Patient patient = known.get(group.get(choice));
             if (patient != null && patient.ejections > 0) {
                 boolean room = away(group, now).size() < share(group);
@@ -155,7 +168,12 @@ class OutlierDetectorTwinTest {
             return choice;
         }
 
+        private void renewDemotion(int id, long time) {
+            demotedUntil.computeIfPresent(id, (any, until) -> until > time ? until : time + settings.ejectionNanos());
+        }
+
         boolean succeeded(int id) {
+            demotedUntil.remove(id);
             Patient patient = known.remove(id);
             return patient != null && patient.ejections > 0;
         }
@@ -179,8 +197,12 @@ class OutlierDetectorTwinTest {
             known.put(id, new Patient(failures, before.ejections, time, false));
             int away = away(group, now).size();
             if (away >= share(group)) {
+                if (settings.maxEjectedPercent() > 0) {
+                    demotedUntil.put(id, time + settings.ejectionNanos());
+                }
                 return null;
             }
+            demotedUntil.remove(id);
             long nanos = length(before.ejections + 1);
             known.put(id, new Patient(failures, before.ejections + 1, time + nanos, false));
             return new Ejection(failures, nanos, group.size() - away - 1);

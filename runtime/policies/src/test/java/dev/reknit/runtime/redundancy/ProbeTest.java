@@ -212,7 +212,7 @@ class ProbeTest {
             }
             Listening pool =
                     new Service<Listening>(List.of(() -> closed, () -> open)).field(Listening.class, "listening");
-            assertThat(pool.name()).isEqualTo("port " + closed.getPort());
+            assertThat(pool.name()).isEqualTo("port " + open.getPort());
             world.time.advanceMillis(0);
             world.await(Down.class);
             assertThat(pool.name()).isEqualTo("port " + open.getPort());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.reknit.Backoff;
-import dev.reknit.RetryAfter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -71,9 +70,9 @@ class BackoffDelaysTest {
         BackoffDelays waits = new BackoffDelays(settings);
         BigInteger grown = BigInteger.valueOf(waits.grown(retry));
         BigInteger jitter = BigInteger.valueOf(settings.jitterNanos());
-        BigInteger wait = BigInteger.valueOf(waits.before(retry, null, new Random(seed)));
+        BigInteger wait = BigInteger.valueOf(waits.before(retry, Duration.ZERO, new Random(seed)));
         assertThat(wait).isBetween(grown.subtract(jitter).max(BigInteger.ZERO), grown.add(jitter));
-        assertThat(waits.before(retry, null, new Random(seed))).isEqualTo(wait.longValueExact());
+        assertThat(waits.before(retry, Duration.ZERO, new Random(seed))).isEqualTo(wait.longValueExact());
     }
 
     @Property
@@ -83,7 +82,7 @@ class BackoffDelaysTest {
             @ForAll @LongRange(min = 1) long seconds) {
         BackoffDelays waits = new BackoffDelays(settings);
         BigInteger hint = BigInteger.valueOf(seconds).multiply(BigInteger.valueOf(1_000_000_000));
-        long wait = waits.before(retry, new Busy(Duration.ofSeconds(seconds)), new Random(0));
+        long wait = waits.before(retry, Duration.ofSeconds(seconds), new Random(0));
         assertThat(BigInteger.valueOf(wait))
                 .isEqualTo(hint.min(BigInteger.valueOf(Long.MAX_VALUE)).max(BigInteger.valueOf(waits.grown(retry))));
     }
@@ -105,20 +104,5 @@ class BackoffDelaysTest {
 
     private static long plus(long delay, long more) {
         return delay + more < 0 ? Long.MAX_VALUE : delay + more;
-    }
-
-    private static final class Busy extends Exception implements RetryAfter {
-        private static final long serialVersionUID = 1;
-        private final transient Duration wait;
-
-        Busy(Duration wait) {
-            super("busy", null, false, false);
-            this.wait = wait;
-        }
-
-        @Override
-        public Duration retryAfter() {
-            return wait;
-        }
     }
 }

@@ -2,9 +2,11 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.Classify;
 import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.runtime.Classification;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Guarded.ResultTest;
 import dev.reknit.runtime.GuardedMethod;
@@ -86,8 +88,12 @@ record CheckpointPlan(
         Redundant redundant = method.annotation(Redundant.class);
         ResultTest again = test(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
         ResultTest accept = test(method, "Redundant.accept", redundant == null ? "" : redundant.accept());
-        return (self, result) ->
-                (again != null && again.test(self, result)) || (accept != null && !accept.test(self, result));
+        Classification classification = (retry == null && redundant == null) || method.asynchronous()
+                ? Classification.DEFAULT
+                : Classification.of(method, method.annotation(Classify.class), null);
+        return (self, result) -> !classification.verdict(self, result, null).isAnswer()
+                || (again != null && again.test(self, result))
+                || (accept != null && !accept.test(self, result));
     }
 
     private static @Nullable ResultTest test(GuardedMethod method, String attribute, String name) {

@@ -483,4 +483,47 @@ final class RedundantCases {
     static class WrongReplicas {
         long count;
     }
+
+    interface Lazy {
+        Stream<String> lines();
+    }
+
+    static class Limits {
+        private List<Lazy> lazy;
+        private List<Mirror> all;
+
+        @Redundant(from = "lazy")
+        @Expect(
+                "warning: @Redundant: does not fail over once lines() has returned its java.util.stream.Stream; return a collection")
+        private Lazy streams;
+
+        @Redundant(
+                from = "all",
+                maxAttempts = -1,
+                budget = "b",
+                budgetRatio = 2,
+                budgetFloor = -1,
+                id = "number",
+                probe = "number")
+        @Expect({
+            "error: @Redundant.budgetRatio = 2.0: is out of range; allowed: 0 to 1",
+            "error: @Redundant.budgetFloor = -1.0: is out of range; allowed: 0 or more, finite",
+            "error: @Redundant.maxAttempts = -1: is out of range; allowed: 0 (all instances) or more",
+            "error: @Redundant.id = \"number\": does not fit: found int number(RedundantCases$Mirror); allowed: String number(instance)",
+            "error: @Redundant.probe = \"number\": does not fit: found int number(RedundantCases$Mirror); allowed: boolean number(instance)"
+        })
+        private Mirror wrong;
+
+        @Redundant(from = "all", strategy = Strategy.VOTE, failBack = false, budget = "b", rethrow = true)
+        @Expect({
+            "warning: @Redundant.failBack = false: acts only with strategy = FAILOVER; remove it",
+            "warning: @Redundant.budget = \"b\": has no effect on a vote; remove it",
+            "warning: @Redundant.rethrow = true: has no effect on a vote; remove it"
+        })
+        private Mirror idle;
+
+        int number(Mirror mirror) {
+            return 1;
+        }
+    }
 }

@@ -1,0 +1,52 @@
+package dev.reknit;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Classifies the exceptions and results of a client library for {@link Classify}.
+ *
+ * <p>An implementation is a Spring bean or has a constructor without parameters. It must be thread-safe and free of
+ * side effects, because it may see an outcome more than once. If it throws, that is logged, and the outcome counts as
+ * unrecognized.
+ */
+public interface Classifier {
+    /**
+     * Classifies an exception. If no classifier recognizes it, its cause is classified next.
+     *
+     * @return null if the exception is not recognized
+     */
+    default @Nullable Verdict classify(Throwable failure) {
+        return null;
+    }
+
+    /**
+     * Classifies a result that is not null; for an asynchronous method, its value. Runs in every successful call.
+     *
+     * @return null if the result is not recognized, which makes it an answer
+     */
+    default @Nullable Verdict classifyResult(Object result) {
+        return null;
+    }
+
+    /** Returns whether {@link #classifyResult} needs to see the results of a declared type. Primitives are boxed. */
+    default boolean inspects(Class<?> resultType) {
+        return true;
+    }
+
+    /** Returns false if the method or its arguments show that a call is not idempotent. {@link Idempotent} wins. */
+    default boolean isIdempotent(Method method, List<@Nullable Object> arguments) {
+        return true;
+    }
+
+    /**
+     * Returns the resource that a result holds and that no other attempt can return, such as a response body. If the
+     * result is discarded, the resource is closed before the next retry.
+     *
+     * @return null for none
+     */
+    default @Nullable AutoCloseable resource(Object result) {
+        return null;
+    }
+}

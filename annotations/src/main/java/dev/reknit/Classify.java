@@ -1,0 +1,56 @@
+package dev.reknit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * Classifies the exceptions and results of a call once for {@link Retry}, {@link CircuitBreaker}, {@link Fallback},
+ * {@link Hedge} and {@link Redundant}. It adds no policy itself.
+ *
+ * <pre>{@code
+ * @Retry
+ * @CircuitBreaker
+ * @Classify(HttpFailures.class)
+ * HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException { ... }
+ * }</pre>
+ *
+ * <p>A policy acts on an exception if both the {@link Verdict} and its own lists, such as {@code retryOn}, call for it.
+ * For a result, the verdict alone decides.
+ *
+ * <p>On a type, it applies to all guarded methods, and on a {@link Redundant} field to all calls of the pool. An
+ * annotation on a method replaces those.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.TYPE, ElementType.FIELD})
+public @interface Classify {
+    /** The classifiers; the first verdict wins. Example: {@code HttpFailures.class}. */
+    Class<? extends Classifier>[] value() default {};
+
+    /**
+     * The name of a method of this class that takes an exception or a result, and returns whether the callee failed. It
+     * sees the outcomes and causes of its parameter's type, may be overloaded, and wins over the classifiers. Example:
+     * {@code failIf = "isOutage"}.
+     */
+    String failIf() default "";
+
+    /** As {@link #failIf()}, for whether another attempt may help. By default it may after a failure. */
+    String retryIf() default "";
+
+    /** Whether the lists of the policies, such as {@code retryOn} and {@code abortOn}, also match causes. */
+    boolean causes() default false;
+
+    /** The cap on a classifier's delay, such as {@code Retry-After}, in {@link #maxRetryAfterUnit()}; 0 or more. */
+    @InUnit("maxRetryAfterUnit")
+    long maxRetryAfter() default 60_000;
+
+    /** The unit of {@link #maxRetryAfter()}. */
+    ChronoUnit maxRetryAfterUnit() default ChronoUnit.MILLIS;
+
+    /** Whether {@link AutoCloseable} results that a policy discards are closed. Disable it for shared objects. */
+    boolean closeDiscarded() default true;
+}

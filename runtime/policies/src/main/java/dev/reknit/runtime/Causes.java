@@ -1,0 +1,78 @@
+package dev.reknit.runtime;
+
+import dev.reknit.AllInstancesFailedException;
+import dev.reknit.BulkheadException;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.RateLimitException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Examines the causes of a failure, and the failures of a pool's members. */
+final class Causes {
+    /** Causes may form a cycle. */
+    private static final int MAX_DEPTH = 20;
+
+    private Causes() {}
+
+    /** Returns a failure and its causes, outermost first. An error or an exhausted pool ends the chain. */
+    static List<Throwable> of(Throwable failure) {
+        List<Throwable> chain = new ArrayList<>(2);
+        for (Throwable each = failure; each != null && chain.size() < MAX_DEPTH; each = each.getCause()) {
+            chain.add(each);
+            if (each instanceof Error || each instanceof AllInstancesFailedException) {
+                break;
+            }
+        }
+        return chain;
+    }
+
+    /** Returns the failures of the members if a pool is exhausted, and otherwise none. */
+    static List<Throwable> members(Throwable failure) {
+        return failure instanceof AllInstancesFailedException all
+                ? all.failures().stream()
+                        .map(AllInstancesFailedException.InstanceFailure::failure)
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns all exceptions that a failure refers to, including itself and suppressed ones. */
+    static Set<Throwable> reachable(@Nullable Throwable failure) {
+        Set<Throwable> found = Collections.newSetFromMap(new IdentityHashMap<>(4));
+        collect(failure, found, 0);
+        return found;
+    }
+
+    private static void collect(@Nullable Throwable failure, Set<Throwable> found, int depth) {
+        if (failure != null && depth < MAX_DEPTH && found.add(failure)) {
+            collect(failure.getCause(), found, depth + 1);
+            for (Throwable each : failure.getSuppressed()) {
+                collect(each, found, depth + 1);
+            }
+        }
+    }
+
+    /** Returns whether an exception, regardless of its causes, is thrown only before a request is sent. */
+    static boolean precedesRequest(Throwable failure) {
+        return failure instanceof ConnectException
+                || failure instanceof UnknownHostException
+                || failure instanceof NoRouteToHostException
+                || failure instanceof UnresolvedAddressException
+                || (failure instanceof SocketTimeoutException
+                        && "connect timed out".equalsIgnoreCase(failure.getMessage()))
+                || (failure instanceof IOException
+                        && failure.getClass().getName().endsWith("ConnectTimeoutException"))
+                || failure instanceof CircuitBreakerOpenException
+                || failure instanceof BulkheadException
+                || failure instanceof RateLimitException;
+    }
+}

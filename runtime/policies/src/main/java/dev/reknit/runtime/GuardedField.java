@@ -1,0 +1,142 @@
+package dev.reknit.runtime;
+
+import dev.reknit.Configured;
+import dev.reknit.Redundant;
+import dev.reknit.Strategy;
+import dev.reknit.runtime.config.Overrides;
+import dev.reknit.runtime.config.SyntheticAnnotation;
+import dev.reknit.runtime.config.Target;
+import dev.reknit.runtime.config.UnreachedDurations;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.event.Site;
+import java.lang.annotation.Annotation;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link Redundant} field under one state of the configuration. Linked by one thread, and thread-safe afterwards.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class GuardedField {
+    /** Counts the changes of all configurations. They are rare, so each makes all fields link again. */
+    private static volatile int changes;
+
+    /** A disabled pool calls its first member directly. */
+    private static final Map<String, Object> DISABLED =
+            Map.of("maxAttempts", 1, "ejectAfter", 0, "timeout", 0L, "strategy", Strategy.FAILOVER, "rethrow", true);
+
+    private final MethodHandles.Lookup lookup;
+    private final Field field;
+    private final Site site;
+    private final Environment environment;
+    private final boolean configured;
+    private final Overrides overrides;
+    private final LaterWork laterWork = new LaterWork();
+
+    /**
+     * Reads the configuration of a field.
+     *
+     * @param configured false to use the annotations as written
+     */
+    public GuardedField(MethodHandles.Lookup lookup, Field field, Environment environment, boolean configured) {
+        this.lookup = lookup;
+        this.field = field;
+        this.site = new Site(lookup.lookupClass(), field.getName());
+        this.environment = environment;
+        this.configured = configured;
+        this.overrides = overrides(Target.ofField(site.owner(), site.member()), GuardedLambda.METHOD);
+    }
+
+    /** Returns a number that changes whenever fields must be linked again. */
+    public static int configurationVersion() {
+        return changes;
+    }
+
+    static synchronized void configurationChanged() {
+        changes++;
+    }
+
+    private Overrides overrides(Target target, Method method) {
+        return configured
+                ? environment.configuration().overrides(target, method, site.owner())
+                : Overrides.none(method, site.owner());
+    }
+
+    /** Returns the annotation as configured. Call it before {@link #method}. */
+    public Redundant settings(Redundant written) {
+        Configured own = MetaAnnotations.by(field, Configured.class);
+        Configured named = own != null ? own : MetaAnnotations.by(site.owner(), Configured.class);
+        overrides
+                .select(named == null ? "" : named.value(), own != null)
+                .ifPresent(problem -> environment
+                        .configuration()
+                        .withoutEffect(site, overrides, new UnreachedDurations.Found("Configured", "value", problem)));
+        Redundant settings = overrides.apply(written, true, () -> Declared.explicit(field, Redundant.class));
+        return settings != null ? settings : SyntheticAnnotation.of(written, DISABLED);
+    }
+
+    /** Reports that the configuration is invalid. */
+    public void reject(RuntimeException reason) {
+        environment.configuration().rejected(site, overrides, reason);
+    }
+
+    /** Links a method of the field's interface. */
+    public PooledMethod method(Method method) {
+        return new PooledMethod(this, method, environment);
+    }
+
+    /** Returns the context for state that all methods of the pool share. */
+    public PlanContext context() {
+        return new PlanContext(new GuardedLambda(site, false, List.of(), false), site.owner(), environment);
+    }
+
+    /** Reports, once, a result that is declared as {@code Object} and does its work later. */
+    public void look(@Nullable Object result) {
+        if (result != null && laterWork.isNew(result)) {
+            String cure = laterWork.cure(result, false);
+            if (!cure.isEmpty()) {
+                environment.publish(new Event.PolicyWithoutEffect(
+                        site,
+                        "Redundant",
+                        RuntimeCode.DEFERRED_RESULT_UNGUARDED
+                                .with(result.getClass().getName(), cure)
+                                .text()));
+            }
+        }
+    }
+
+    Site site() {
+        return site;
+    }
+
+    /** Finds a qualifier on the interface's method, the field, the interface or the field's class, in that order. */
+    <A extends Annotation> @Nullable A qualifier(Class<A> type, Method method) {
+        Declared declared = Declared.of(method, field.getType());
+        A found = declared.annotation(type);
+        if (found == null || !declared.isOfMethod(type)) {
+            A own = MetaAnnotations.by(field, type);
+            A written = own != null ? own : found != null ? found : MetaAnnotations.by(site.owner(), type);
+            found = written == null ? overrides.unwritten(type) : overrides.apply(written, own != null);
+        }
+        Overrides ofMethod = overrides(Target.of(method, field.getType()), method);
+        if (!ofMethod.isNamedFor(type)) {
+            return found;
+        }
+        return found == null ? ofMethod.unwritten(type) : ofMethod.apply(found, declared.isOfMethod(type));
+    }
+
+    /** Finds predicates in the field's class, and static ones in the interface. */
+    List<OutcomePredicate.Overload> predicates(String name, Method method) {
+        List<Method> named = GuardedMethod.named(site.owner(), name);
+        return named.isEmpty()
+                ? OutcomePredicate.link(lookup, GuardedMethod.named(method.getDeclaringClass(), name), true)
+                : OutcomePredicate.link(lookup, named, Modifier.isStatic(field.getModifiers()));
+    }
+}

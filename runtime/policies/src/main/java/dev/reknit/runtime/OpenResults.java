@@ -1,0 +1,145 @@
+package dev.reknit.runtime;
+
+import dev.reknit.NoMajorityException;
+import dev.reknit.ResultRejectedException;
+import dev.reknit.runtime.event.RuntimeCode;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The closeable results of one call. Those that nobody receives are closed when the call ends, because until then a
+ * later attempt may return the same object. Results that arrive afterwards are closed at once. Thread-safe.
+ */
+final class OpenResults {
+    private final Run run;
+
+    /** The resource of each result that is still open. All fields are guarded by this. */
+    private final Map<Object, AutoCloseable> open = new IdentityHashMap<>(2);
+
+    /** The results that were closed, or passed to a fallback. */
+    private final Set<Object> settled = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+    OpenResults(Run run) {
+        this.run = run;
+    }
+
+    synchronized void add(Object result, AutoCloseable resource) {
+        if (!settled.contains(result)) {
+            open.put(result, resource);
+        }
+    }
+
+    /** Leaves the results in a failure to the application. */
+    synchronized void handOver(Throwable failure) {
+        for (Object each : carriedBy(failure)) {
+            open.remove(each);
+            settled.add(each);
+        }
+    }
+
+    /** Closes the results that no other attempt can return, so that a retry finds their connections free. */
+    void closeUnique() {
+        close(each -> run.classification().resource(each) != null);
+    }
+
+    /** Closes all results but those that the caller receives. */
+    void closeExcept(@Nullable Object value, @Nullable Throwable failure) {
+        List<Object> carried = carriedBy(failure);
+        close(each -> each != value && carried.stream().noneMatch(one -> one == each));
+    }
+
+    /** Returns the results that the application can reach through a failure. */
+    static List<Object> carriedBy(@Nullable Throwable failure) {
+        List<Object> results = new ArrayList<>(0);
+        for (Throwable each : Causes.reachable(failure)) {
+            if (each instanceof ResultRejectedException rejected && rejected.result() != null) {
+                results.add(rejected.result());
+            } else if (each instanceof NoMajorityException vote) {
+                for (NoMajorityException.Answer answer : vote.answers()) {
+                    Object value = answer.failure() instanceof ResultRejectedException rejected
+                            ? rejected.result()
+                            : answer.value();
+                    if (value != null) {
+                        results.add(value);
+                    }
+                }
+            }
+        }
+        return results;
+    }
+
+    private void close(Predicate<Object> discarded) {
+        for (Object each : snapshot()) {
+            AutoCloseable resource = discarded.test(each) ? take(each) : null;
+            if (resource != null && !isHeldByApplication(each)) {
+                close(resource);
+            }
+        }
+    }
+
+    private synchronized Object[] snapshot() {
+        return open.keySet().toArray();
+    }
+
+    private synchronized @Nullable AutoCloseable take(Object result) {
+        settled.add(result);
+        return open.remove(result);
+    }
+
+    private void close(AutoCloseable resource) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            resource.close();
+        } catch (Exception failure) {
+            interrupted |= failure instanceof InterruptedException;
+            run.publish(RuntimeCode.RESULT_CLOSE_FAILED.with(
+                    run.method().site(), resource.getClass().getName(), failure));
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** A method that returns its object, an argument or a field does not pass on ownership. */
+    private boolean isHeldByApplication(Object result) {
+        Object self = run.self();
+        PooledMethod.Call pool = run.poolCall();
+        return Arrays.stream(run.arguments()).anyMatch(each -> each == result)
+                || holds(self == null ? run.method().site().owner() : self.getClass(), self, result)
+                || (pool != null && pool.members().stream().anyMatch(each -> holds(each.getClass(), each, result)));
+    }
+
+    private static boolean holds(Class<?> owner, @Nullable Object self, Object result) {
+        if (result == self) {
+            return true;
+        }
+        try {
+
+            for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
+                OpenPackages.share(type);
+                for (Field each : type.getDeclaredFields()) {
+                    if (!type.isHidden()
+                            && each.getType().isInstance(result)
+                            && (self != null || Modifier.isStatic(each.getModifiers()))
+                            && each.trySetAccessible()
+                            && each.get(self) == result) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        } catch (IllegalAccessException | LinkageError unreadable) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package dev.reknit.runtime;
+
+import dev.reknit.Classify;
+import dev.reknit.Idempotent;
+import dev.reknit.runtime.config.Target;
+import dev.reknit.runtime.event.Site;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A method of a pool's interface. Its calls take the path of guarded methods: the first attempt needs no {@link Run},
+ * and the same drivers and {@link DeferredResult}s handle the rest. The pool is their only {@link Layer}. Immutable.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class PooledMethod implements Guarded {
+    /** The tickets of a call whose first attempt was made. */
+    private static final long[] ENTERED = {1};
+
+    private final GuardedField field;
+    private final Method method;
+    private final @Nullable DeferredResult<?> deferred;
+    private final Way way;
+
+    private final ClassValue<Boolean> nonIdempotent = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> member) {
+            try {
+                Method own = GeneratedClasses.bean(member).getMethod(method.getName(), method.getParameterTypes());
+                Idempotent declared = MetaAnnotations.by(own, Idempotent.class);
+                declared = declared != null ? declared : MetaAnnotations.by(own.getDeclaringClass(), Idempotent.class);
+                return declared != null
+                        && !declared.value()
+                        && !own.getDeclaringClass().isInterface();
+            } catch (NoSuchMethodException | LinkageError unknown) {
+                return false;
+            }
+        }
+    };
+
+    /** One call. Each attempt invokes a member. */
+    public interface Call extends MethodGuard.Call {
+        /** Returns the layer that decides on the attempts. */
+        Layer around(Run run);
+
+        /** Returns the members, whose own fields must not be closed as discarded results. */
+        List<Object> members();
+    }
+
+    PooledMethod(GuardedField field, Method method, Environment environment) {
+        this.field = field;
+        this.method = method;
+        this.deferred = DeferredResults.of(method);
+        Classification classification = Classification.of(
+                this, field.qualifier(Classify.class, method), field.qualifier(Idempotent.class, method));
+        this.way = Way.ofPool(this, environment, new Plan(List.of(new OfCall()), classification, List::of));
+    }
+
+    /** Returns whether a call of a method lasts beyond its return. */
+    public static boolean isAsynchronous(Method method) {
+        return returnsStage(method) || DeferredResults.of(method) != null;
+    }
+
+    private static boolean returnsStage(Method method) {
+        Class<?> result = method.getReturnType();
+        return result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
+    }
+
+    /** Returns whether the class of a member declares that its implementation is not idempotent. */
+    public boolean isNonIdempotentIn(Class<?> member) {
+        return nonIdempotent.get(member);
+    }
+
+    /** Returns the classification settings. */
+    public Classification classification() {
+        return way.plan().classification();
+    }
+
+    /** Returns the {@linkplain #deferred deferred} result, which makes a new call each time its work is requested. */
+    public Object defer(Supplier<Call> calls) {
+        return defer(Objects.requireNonNull(deferred), calls);
+    }
+
+    private <T> T defer(DeferredResult<T> kind, Supplier<Call> calls) {
+        return kind.defer(new DeferredResult.Call<T>() {
+            @Override
+            public CompletableFuture<@Nullable Object> make(Function<? super T, ? extends CompletionStage<?>> work) {
+                return make(work, value -> null);
+            }
+
+            @Override
+            @SuppressWarnings("unchecked") // DeferredCall checks the type.
+            public CompletableFuture<@Nullable Object> make(
+                    Function<? super T, ? extends CompletionStage<?>> work,
+                    Function<Object, @Nullable CompletableFuture<?>> rest) {
+                Call call = calls.get();
+                return new DeferredCall(way, kind, call.self(), call.arguments(), call)
+                        .make(result -> work.apply((T) result), rest);
+            }
+        });
+    }
+
+    /** Makes a call whose layer must act before the first attempt. */
+    public @Nullable Object start(Call call) throws Throwable {
+        return SharedPath.failed(
+                new Run(way, call.self(), call.arguments(), null, call, 0), asynchronous(), Detour.TAKEN, call);
+    }
+
+    /** Continues a call whose first attempt threw. */
+    public @Nullable Object failed(Call call, Throwable failure) throws Throwable {
+        return SharedPath.failed(
+                new Run(way, call.self(), call.arguments(), ENTERED, call, 0), asynchronous(), failure, call);
+    }
+
+    /** Continues a call whose first attempt returned a pending stage or a failed result. */
+    public @Nullable Object returned(Call call, @Nullable Object result) throws Throwable {
+        return SharedPath.returned(way, asynchronous(), ENTERED, result, call.self(), null, call);
+    }
+
+    List<OutcomePredicate.Overload> predicates(String name) {
+        return field.predicates(name, method);
+    }
+
+    @Override
+    public Method method() {
+        return method;
+    }
+
+    @Override
+    public Target configuredAs(@Nullable Class<?> type) {
+        return Target.ofField(site().owner(), site().member());
+    }
+
+    @Override
+    public String name() {
+        return method.getName();
+    }
+
+    @Override
+    public Site site() {
+        return field.site();
+    }
+
+    @Override
+    public boolean asynchronous() {
+        return deferred != null || returnsStage(method);
+    }
+
+    @Override
+    public @Nullable DeferredResult<?> deferred() {
+        return deferred;
+    }
+
+    @Override
+    public Class<?> valueType() {
+        return GuardedMethod.valueType(method, asynchronous());
+    }
+
+    @Override
+    public int keyParameter() {
+        return GuardedMethod.findKey(method);
+    }
+
+    @Override
+    public <A extends Annotation> @Nullable A annotation(Class<A> type) {
+        return method.getAnnotation(type);
+    }
+
+    @Override
+    public Class<?> bean(@Nullable Class<?> type) {
+        return site().owner();
+    }
+
+    @Override
+    public Set<String> leftToOverrides(@Nullable Class<?> type) {
+        return Set.of();
+    }
+
+    @Override
+    public boolean hasBody() {
+        return false;
+    }
+
+    @Override
+    public Invoker body() {
+        throw onlyForMethods("a body");
+    }
+
+    @Override
+    public ResultTest resultTest(String attribute, String name) {
+        throw onlyForMethods(attribute);
+    }
+
+    @Override
+    public Invoker alternate(String attribute, String name) {
+        throw onlyForMethods(attribute);
+    }
+
+    @Override
+    public List<Answer> answers(String attribute, String name) {
+        throw onlyForMethods(attribute);
+    }
+
+    private IllegalArgumentException onlyForMethods(String feature) {
+        return new IllegalArgumentException(site() + " is a pool, and only a method can have " + feature);
+    }
+
+    /** Takes the layer from the call, since each object of the class has its own members. */
+    private static final class OfCall implements Policy {
+        @Override
+        public String name() {
+            return "Redundant";
+        }
+
+        @Override
+        public Admission admission() {
+            return Admission.ASK_LAYER;
+        }
+
+        @Override
+        public Layer around(Run run, long ticket) {
+            return Objects.requireNonNull(run.poolCall()).around(run);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.reknit.runtime;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The innermost policy of a method whose results are classified. It lets an answer leave without a {@link Run}, and
+ * sends any other result to the layers before a policy has counted it as a success.
+ */
+record ResultCheck(Classification classification, boolean asynchronous) implements Policy, Admission {
+    @Override
+    public String name() {
+        return "Classify";
+    }
+
+    @Override
+    public Admission admission() {
+        return this;
+    }
+
+    @Override
+    public Layer around(Run run, long ticket) {
+        return () -> Layer.PASS;
+    }
+
+    @Override
+    public long enter(@Nullable Object self, @Nullable Object key) {
+        return 1;
+    }
+
+    @Override
+    public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
+        return false;
+    }
+
+    @Override
+    public boolean leave(long ticket, @Nullable Object self, @Nullable Object key, @Nullable Object result) {
+        Object value = asynchronous && result instanceof CompletableFuture<?> done ? done.join() : result;
+        return classification.verdict(self, value, null).isAnswer();
+    }
+}

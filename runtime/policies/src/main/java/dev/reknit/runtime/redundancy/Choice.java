@@ -1,0 +1,73 @@
+package dev.reknit.runtime.redundancy;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** A member that one call tries. Thread-safe. */
+final class Choice {
+    private final Roster roster;
+    private final int index;
+    private final AtomicBoolean held;
+    private final AtomicBoolean judged = new AtomicBoolean();
+
+    /**
+     * Creates a choice.
+     *
+     * @param held whether the call has already acquired the member
+     */
+    Choice(Roster roster, int index, boolean held) {
+        this.roster = roster;
+        this.index = index;
+        this.held = new AtomicBoolean(held);
+    }
+
+    Roster roster() {
+        return roster;
+    }
+
+    int index() {
+        return index;
+    }
+
+    MemberRecord record() {
+        return roster.record(index);
+    }
+
+    Object instance() {
+        return record().instance();
+    }
+
+    String name() {
+        return record().name();
+    }
+
+    /** Counts the member as busy, and keeps it open; returns false if it is closed. */
+    boolean begun() {
+        if (!held.get()) {
+            held.set(record().acquire());
+        }
+        return held.get();
+    }
+
+    /** Undoes {@link #begun}. Idempotent. */
+    void ended() {
+        if (held.getAndSet(false)) {
+            record().release();
+        }
+    }
+
+    /** Ends when the rest of a stream does, or at once if there is none. */
+    void endAfter(@Nullable CompletableFuture<?> rest) {
+        if (rest == null) {
+            ended();
+        } else {
+            var unused = rest.whenComplete((value, failure) -> ended());
+        }
+    }
+
+    /** Returns true once: the caller's deadline and the member's answer must not both count. */
+    boolean judge() {
+        return !judged.getAndSet(true);
+    }
+}

@@ -1,0 +1,194 @@
+package dev.reknit.runtime.redundancy;
+
+import dev.reknit.Strategy;
+import dev.reknit.TimeoutException;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Event.InstanceEjected;
+import dev.reknit.runtime.event.Event.InstanceReturned;
+import dev.reknit.runtime.event.InstanceEvent.Outlying;
+import dev.reknit.runtime.event.PoolEvent.Panicked;
+import dev.reknit.runtime.metrics.Lifeline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Records the outcomes of a group's calls and probes, ejects members, and reports both. Thread-safe. */
+final class GroupHealth {
+    private final OutlierDetector ejections;
+    private final Pools numbers;
+    private final Lifeline whole;
+    private final PoolLifelines.Line line;
+    private volatile FieldPlan plan;
+    private volatile @Nullable SuccessRates rates;
+
+    GroupHealth(Group group, FieldPlan plan) {
+        this.plan = plan;
+        ejections = new OutlierDetector(plan.health());
+        rates = rates(plan);
+        numbers = Pools.show(group, plan, Environment.current());
+        whole = new Lifeline(now());
+        line = numbers.watch(group, whole);
+    }
+
+    private static @Nullable SuccessRates rates(FieldPlan plan) {
+        SuccessRates.Settings settings = plan.outliers();
+        return settings == null ? null : new SuccessRates(settings, now());
+    }
+
+    /** Switches to the settings of a newer plan; returns whether it did. The records of the members stay. */
+    boolean adopt(FieldPlan newer) {
+        if (newer == plan || !newer.isCurrent()) {
+            return false;
+        }
+        if (!Objects.equals(newer.outliers(), plan.outliers())) {
+            rates = rates(newer);
+        }
+        plan = newer;
+        ejections.adopt(newer.health());
+        return true;
+    }
+
+    OutlierDetector ejections() {
+        return ejections;
+    }
+
+    Pools numbers() {
+        return numbers;
+    }
+
+    Lifeline whole() {
+        return whole;
+    }
+
+    void succeeded(Roster all, MemberRecord record) {
+        if (rates != null) {
+            record.successes.incrementAndGet();
+            judgeRates(all);
+        }
+        if (whole.isDown()) {
+            whole.works(now());
+        }
+        if (!record.troubled) {
+            return;
+        }
+        // Cleared before the records, whereas a failure sets it after them, so that a concurrent failure is not missed.
+        record.troubled = false;
+        record.lifeline.works(now());
+        if (ejections.succeeded(record.instance())) {
+            record.warmUp(now());
+            Environment.current().publish(new InstanceReturned(plan.site(), record.name()));
+        } else if (ejections.hasRecordOf(record.instance())) {
+            record.troubled = true;
+        }
+    }
+
+    void failed(Roster all, MemberRecord record, Fault fault, Throwable failure) {
+        long now = now();
+        numbers.count(fault);
+        record.fails(now);
+        OutlierDetector.Ejection ejection = fault == Fault.DISSENTED
+                ? ejections.eject(record.instance(), all.instances(), now)
+                : ejections.failed(record.instance(), all.instances(), now);
+        record.troubled = true;
+        report(record, ejection, failure);
+        if (rates != null) {
+            record.failed(failure);
+            judgeRates(all);
+        }
+    }
+
+    /** Records that a member has used up the caller's deadline. */
+    void overdue(Roster all, MemberRecord record) {
+        failed(
+                all,
+                record,
+                Fault.HUNG,
+                new TimeoutException(
+                        plan.site() + ": " + record.name()
+                                + " did not answer within the caller's deadline; set a shorter Redundant.timeout to fail over in time",
+                        Duration.ZERO));
+    }
+
+    void failedAsAWhole() {
+        whole.fails(now());
+        line.show();
+    }
+
+    /** Records a successful probe of a member that is up, which ends any outage. */
+    void up(Roster all, MemberRecord record) {
+        record.lifeline.works(now());
+        if (!record.isUp()) {
+            if (record.probed) {
+                record.warmUp(now());
+            }
+            record.down = false;
+            record.starting = false;
+            ejections.invalidate();
+        }
+        if (whole.isDown() && suffice(all, each -> each.isUp() && !each.lifeline.isDown())) {
+            whole.works(now());
+        }
+    }
+
+    /** Records that probes have found a member down. */
+    void down(Roster all, MemberRecord record) {
+        record.fails(now());
+        record.troubled = true;
+        if (!record.down) {
+            record.down = true;
+            ejections.invalidate();
+        }
+        if (!suffice(all, each -> !each.down)) {
+            failedAsAWhole();
+        }
+    }
+
+    private boolean suffice(Roster all, Predicate<MemberRecord> works) {
+        return all.records().stream().filter(works).count() > (plan.strategy() == Strategy.VOTE ? all.size() / 2 : 0);
+    }
+
+    void reportPanic(Roster all) {
+        if (plan.health().panicPercent() > 0 && ejections.isNewPanic()) {
+            Environment.current()
+                    .publish(new Panicked(plan.site(), all.size(), plan.health().panicPercent()));
+        }
+    }
+
+    private void report(MemberRecord record, OutlierDetector.@Nullable Ejection ejection, @Nullable Throwable failure) {
+        if (ejection != null && failure != null) {
+            Environment.current()
+                    .publish(new InstanceEjected(
+                            plan.site(),
+                            record.name(),
+                            ejection.failures(),
+                            ejection.nanos(),
+                            ejection.left(),
+                            failure));
+        }
+    }
+
+    private void judgeRates(Roster all) {
+        SuccessRates judge = rates;
+        long now = now();
+        for (SuccessRates.Outlier each : judge == null ? List.<SuccessRates.Outlier>of() : judge.judge(all, now)) {
+            MemberRecord record = all.record(each.index());
+            OutlierDetector.Ejection ejection = ejections.eject(record.instance(), all.instances(), now);
+            record.troubled = true;
+            if (ejection != null) {
+                Environment.current()
+                        .publish(new Outlying(plan.site(), record.name(), percent(each.rate()), percent(each.mean())));
+            }
+            report(record, ejection, record.lastFailure());
+        }
+    }
+
+    private static double percent(double share) {
+        return Math.round(1000 * share) / 10.0;
+    }
+
+    private static long now() {
+        return Environment.current().clock().nanoTime();
+    }
+}

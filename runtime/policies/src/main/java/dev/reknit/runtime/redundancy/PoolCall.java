@@ -1,0 +1,194 @@
+package dev.reknit.runtime.redundancy;
+
+import dev.reknit.runtime.Gate;
+import dev.reknit.runtime.Layer;
+import dev.reknit.runtime.PooledMethod;
+import dev.reknit.runtime.Run;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a pool on the path of guarded methods. An attempt invokes one member, or is a {@link ConcurrentCall} of
+ * several. As a layer, it requests another attempt whenever its {@link Failover} has a next member.
+ */
+final class PoolCall implements PooledMethod.Call, Layer {
+    private final Failover failover;
+    private final PooledMethod path;
+    private @Nullable Run run;
+
+    /** The member of the running or next attempt; null if there is none. */
+    private @Nullable Choice current;
+
+    /** The rejection of the first result, which is found before there is a run. */
+    private @Nullable FailedAttempt rejection;
+
+    private @Nullable CompletableFuture<?> pendingMembers;
+    private Cancellable deadlineWatch = () -> {};
+
+    PoolCall(Failover failover) {
+        this(failover, null);
+    }
+
+    /** Continues after a direct call of a member. */
+    PoolCall(Failover failover, @Nullable Choice first) {
+        this.failover = failover;
+        this.path = failover.target().path();
+        this.current = first;
+    }
+
+    /** Makes the call. As in a woven method, a first attempt that succeeds at once needs no run. */
+    @Nullable
+    Object call() throws Throwable {
+        if (failover.plan().isConcurrent()) {
+            return path.start(this);
+        }
+        Object result;
+        try {
+            pendingMembers = failover.awaitMembers();
+            result = pendingMembers == null ? make() : null;
+        } catch (Throwable failure) {
+            return failed(failure);
+        }
+        if (pendingMembers != null) {
+            return path.start(this);
+        }
+        return succeedsAtOnce(result) ? result : returned(result);
+    }
+
+    private boolean succeedsAtOnce(@Nullable Object result) {
+        Choice choice = Objects.requireNonNull(current);
+        if (path.asynchronous() && !Gate.succeededAlready(result)) {
+            return false;
+        }
+        try {
+            rejection = failover.assess(
+                    choice,
+                    path.asynchronous() && result instanceof CompletableFuture<?> done ? done.join() : result,
+                    null);
+        } catch (Throwable broken) {
+            return false; // The layer runs the test again, and fails the call.
+        }
+        if (rejection == null) {
+            choice.ended();
+            succeeded(choice);
+        }
+        return rejection == null;
+    }
+
+    private void succeeded(Choice choice) {
+        if (!Group.isOverdue() || !failover.blameIfOverdue(choice)) {
+            failover.succeeded(choice);
+        }
+    }
+
+    @Nullable
+    Object failed(Throwable failure) throws Throwable {
+        return path.failed(this, failure);
+    }
+
+    @Nullable
+    Object returned(@Nullable Object result) throws Throwable {
+        return path.returned(this, result);
+    }
+
+    @Override
+    public @Nullable Object make() throws Throwable {
+        if (failover.plan().isConcurrent()) {
+            ConcurrentCall race = new ConcurrentCall(failover, Objects.requireNonNull(run));
+            return path.asynchronous() ? race.begun() : race.await();
+        }
+        if (current == null) {
+            current = failover.first();
+        }
+        return failover.invoke(current);
+    }
+
+    @Override
+    public Layer around(Run begun) {
+        run = begun;
+        return this;
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> before() {
+        return pendingMembers != null ? pendingMembers : failover.awaitMembers();
+    }
+
+    @Override
+    public CompletionStage<?> started(CompletionStage<?> stage) {
+        if (current != null) {
+            deadlineWatch = failover.watchDeadline(current);
+        }
+        return stage;
+    }
+
+    @Override
+    public long after() throws Throwable {
+        Run call = Objects.requireNonNull(run);
+        Choice choice = endAttempt();
+        if (choice == null) {
+            return PASS;
+        }
+        choice.endAfter(call.rest(call.value()));
+        FailedAttempt attempt = rejection != null ? rejection : failover.assess(choice, call.value(), call.failure());
+        rejection = null;
+        if (attempt == null) {
+            succeeded(choice);
+            return PASS;
+        }
+        if (!failover.failed(choice, attempt, !path.asynchronous())) {
+            call.succeed(failover.deliver(attempt));
+            return PASS;
+        }
+        call.fail(attempt.failure());
+        current = failover.next();
+        if (current == null) {
+            call.succeed(failover.giveUp());
+            return PASS;
+        }
+        failover.reportFailover(current);
+        return 0;
+    }
+
+    @Override
+    public void interrupted() {
+        var unused = abandoned();
+    }
+
+    @Override
+    public @Nullable Runnable abandoned() {
+        Choice choice = endAttempt();
+        if (choice != null) {
+            choice.ended();
+            failover.abandoned(choice);
+        }
+        return null;
+    }
+
+    private @Nullable Choice endAttempt() {
+        Choice choice = current;
+        current = null;
+        deadlineWatch.cancel();
+        return choice;
+    }
+
+    @Override
+    public @Nullable Object self() {
+        return failover.owner();
+    }
+
+    @Override
+    public @Nullable Object[] arguments() {
+        return failover.arguments();
+    }
+
+    @Override
+    public List<Object> members() {
+        return Arrays.asList(failover.roster().instances());
+    }
+}

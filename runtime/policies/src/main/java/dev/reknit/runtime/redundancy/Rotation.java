@@ -1,0 +1,132 @@
+package dev.reknit.runtime.redundancy;
+
+import dev.reknit.Strategy;
+import dev.reknit.runtime.metrics.Lifeline;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The members that first attempts go to, precomputed so that a call needs no lock and no allocation. Immutable. */
+final class Rotation {
+    private final FieldPlan plan;
+    private final Roster roster;
+    private final OutlierDetector ejections;
+    private final Strategy strategy;
+    private final int version;
+    private final int[] candidates;
+    private final Slot[] slots;
+    private final boolean expires;
+    private final long expiresAt;
+    private final boolean fixed;
+
+    /**
+     * A member as a direct call sees it.
+     *
+     * @param index its position in the roster
+     * @param counted whether the call must acquire and release the member
+     * @param trial whether the call must first claim its trial
+     * @param whole the lifeline of the pool
+     */
+    record Slot(
+            Object instance,
+            MemberRecord record,
+            int index,
+            boolean counted,
+            boolean trial,
+            Lifeline whole,
+            FieldPlan plan,
+            Roster roster) {}
+
+    /**
+     * Computes the rotation.
+     *
+     * @param fixed whether the source can never give other members
+     */
+    Rotation(FieldPlan plan, Roster roster, GroupHealth health, Routing routing, boolean fixed) {
+        this.plan = plan;
+        this.roster = roster;
+        this.fixed = fixed;
+        ejections = health.ejections();
+        strategy = plan.strategy();
+        // Read first, so that a concurrent change invalidates the result.
+        version = ejections.version();
+        long now = plan.environment().clock().nanoTime();
+        OutlierDetector.Snapshot snapshot =
+                ejections.snapshot(roster.instances(), routing.drained(roster), roster.down(), now);
+        candidates = routing.first(plan, roster, snapshot.fit());
+        expires = snapshot.validNanos() != Long.MAX_VALUE;
+        expiresAt = now + snapshot.validNanos();
+        slots = new Slot[candidates.length];
+        for (int i = 0; i < slots.length; i++) {
+            MemberRecord record = roster.record(candidates[i]);
+            slots[i] = new Slot(
+                    record.instance(),
+                    record,
+                    candidates[i],
+                    strategy == Strategy.LEAST_LOADED || record.isOwned(),
+                    snapshot.trials().get(candidates[i]),
+                    health.whole(),
+                    plan,
+                    roster);
+        }
+    }
+
+    boolean isFixed() {
+        return fixed;
+    }
+
+    boolean isValid() {
+        return version == ejections.version()
+                && plan.isCurrent()
+                && (!expires || expiresAt - plan.environment().clock().nanoTime() > 0);
+    }
+
+    /** Returns whether every member is a candidate, and none has failed. */
+    boolean isComplete() {
+        return slots.length == roster.size() && ejections.clean();
+    }
+
+    Roster roster() {
+        return roster;
+    }
+
+    Strategy strategy() {
+        return strategy;
+    }
+
+    /** Picks a member where neither weights nor keys matter; returns null if none is fit. */
+    @Nullable
+    Slot pick(int turn) {
+        if (slots.length == 0) {
+            return null;
+        }
+        return strategy == Strategy.LEAST_LOADED
+                ? lessLoaded()
+                : slots[turn == 0 ? 0 : Math.floorMod(turn, slots.length)];
+    }
+
+    /** Picks a member by any strategy; returns null if none is fit. */
+    @Nullable
+    Slot pick(Selector selector) {
+        return slots.length == 0 ? null : slots[Arrays.binarySearch(candidates, selector.pick(candidates))];
+    }
+
+    private Slot lessLoaded() {
+        // Each half of one draw is a fraction of the size, which takes no division.
+        long drawn = plan.environment().random().nextLong();
+        int size = slots.length;
+        int one = (int) ((drawn >>> Integer.SIZE) * size >>> Integer.SIZE);
+        int later = one + 1 + (int) (Integer.toUnsignedLong((int) drawn) * (size - 1) >>> Integer.SIZE);
+        int other = later < size ? later : later - size;
+        return slots[other].record.running.get() < slots[one].record.running.get() ? slots[other] : slots[one];
+    }
+
+    /** Returns whether a call may use a slot; false if another call has taken its trial. */
+    boolean claim(Slot slot) {
+        return !slot.trial
+                || ejections.claim(
+                        roster.instances(),
+                        slot.index,
+                        version,
+                        plan.environment().clock().nanoTime());
+    }
+}

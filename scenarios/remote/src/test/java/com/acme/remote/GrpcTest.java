@@ -1,0 +1,158 @@
+package com.acme.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Classify;
+import dev.reknit.Idempotent;
+import dev.reknit.Redundant;
+import dev.reknit.Retry;
+import dev.reknit.runtime.classify.GrpcFailures;
+import dev.reknit.testkit.ReknitTest;
+import dev.reknit.testkit.VirtualTime;
+import io.grpc.CallOptions;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@ReknitTest
+class GrpcTest {
+    private static final MethodDescriptor.Marshaller<String> EMPTY = new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(String value) {
+            return InputStream.nullInputStream();
+        }
+
+        @Override
+        public String parse(InputStream stream) {
+            return "ok";
+        }
+    };
+    private static final MethodDescriptor<String, String> GET = MethodDescriptor.newBuilder(EMPTY, EMPTY)
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("Stock/Get")
+            .build();
+
+    private final AtomicInteger requests = new AtomicInteger();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private volatile Status status = Status.OK;
+    private volatile String pushback = "0";
+    private Server server;
+
+    @Classify(GrpcFailures.class)
+    static class Client {
+        final List<Supplier<String>> stubs;
+
+        @Redundant(from = "stubs")
+        @Idempotent(false)
+        Supplier<String> orders;
+
+        Client(List<Supplier<String>> stubs) {
+            this.stubs = stubs;
+        }
+
+        @Retry(maxRetries = 1, jitter = 0)
+        @CircuitBreaker(requestVolumeThreshold = 2)
+        String get() {
+            return stubs.get(0).get();
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        ServerServiceDefinition service = ServerServiceDefinition.builder("Stock")
+                .addMethod(GET, ServerCalls.asyncUnaryCall((request, response) -> {
+                    requests.incrementAndGet();
+                    if (status.isOk()) {
+                        response.onNext("");
+                        response.onCompleted();
+                    } else {
+                        Metadata trailers = new Metadata();
+                        trailers.put(
+                                Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER), pushback);
+                        response.onError(status.asException(trailers));
+                    }
+                }))
+                .build();
+        server = NettyServerBuilder.forAddress(
+                        new InetSocketAddress("127.0.0.1", 0), InsecureServerCredentials.create())
+                .addService(service)
+                .build()
+                .start();
+    }
+
+    @AfterEach
+    void stop() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        server.shutdownNow();
+    }
+
+    private Supplier<String> stub(int port) {
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
+                .proxyDetector(address -> null)
+                .usePlaintext()
+                .build();
+        channels.add(channel);
+        return () -> ClientCalls.blockingUnaryCall(channel, GET, CallOptions.DEFAULT, "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNAVAILABLE,0,2,true",
+        "RESOURCE_EXHAUSTED,1500,2,true",
+        "UNAVAILABLE,-1,1,true",
+        "INTERNAL,0,1,true",
+        "ABORTED,0,2,false",
+        "NOT_FOUND,0,1,false"
+    })
+    void status_decidesRetryAndBreakerSeparately(
+            Status.Code code, long millis, int attempts, boolean opens, VirtualTime time) {
+        status = code.toStatus();
+        pushback = Long.toString(millis);
+        Client client = new Client(List.of(stub(server.getPort())));
+        assertThatThrownBy(client::get).isInstanceOf(StatusRuntimeException.class);
+        assertThat(requests).hasValue(attempts);
+        assertThat(time.now()).isEqualTo(Duration.ofMillis(Math.max(0, millis)));
+        catchThrowable(client::get);
+        assertThatThrownBy(client::get)
+                .isInstanceOf(opens ? CircuitBreakerOpenException.class : StatusRuntimeException.class);
+    }
+
+    @Test
+    void nonIdempotentCall_failsOverOnlyIfItWasNotSent() throws IOException {
+        try (Socket port = Backend.refusing()) {
+            Client client =
+                    new Client(List.of(stub(port.getLocalPort()), stub(server.getPort()), stub(server.getPort())));
+            assertThat(client.orders.get()).isEqualTo("ok");
+            status = Status.UNAVAILABLE;
+            assertThatThrownBy(client.orders::get).isInstanceOf(StatusRuntimeException.class);
+            assertThat(requests).hasValue(2);
+        }
+    }
+}

@@ -1,0 +1,267 @@
+package com.acme.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Classify;
+import dev.reknit.Idempotent;
+import dev.reknit.Redundant;
+import dev.reknit.Retry;
+import dev.reknit.runtime.classify.HttpFailures;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.testkit.RecordedEvents;
+import dev.reknit.testkit.ReknitTest;
+import dev.reknit.testkit.VirtualTime;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.ResponseEntity;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.WebClientResponseException;
+import org.springframework.web.service.annotation.PostExchange;
+import reactor.core.publisher.Mono;
+
+@ReknitTest
+class HttpTest {
+    private final Backend backend = new Backend();
+    private final Client client = new Client();
+
+    @Classify(HttpFailures.class)
+    static class Client {
+        @Retry(jitter = 0)
+        @CircuitBreaker(requestVolumeThreshold = 4)
+        HttpResponse<String> send(HttpRequest request) throws Exception {
+            return Backend.CLIENT.send(request, BodyHandlers.ofString());
+        }
+
+        @Retry(jitter = 0)
+        CompletableFuture<HttpResponse<String>> sendAsync(HttpRequest request) {
+            return Backend.CLIENT.sendAsync(request, BodyHandlers.ofString());
+        }
+
+        @Retry(jitter = 0)
+        <T> T call(Callable<T> request) throws Exception {
+            return request.call();
+        }
+
+        @Retry(jitter = 0)
+        @Idempotent
+        <T> T search(Callable<T> request) throws Exception {
+            return request.call();
+        }
+
+        @Retry(jitter = 0)
+        @PostExchange
+        <T> T exchange(Callable<T> request) throws Exception {
+            return request.call();
+        }
+
+        @Retry(jitter = 0)
+        Mono<String> reactive(Mono<String> request) {
+            return request;
+        }
+
+        @Retry(jitter = 0)
+        @Classify(retryIf = "isServerError")
+        Mono<String> byPredicate(Mono<String> request) {
+            return request;
+        }
+
+        boolean isServerError(WebClientResponseException failure) {
+            return failure.getStatusCode().is5xxServerError();
+        }
+
+        @Retry(jitter = 0, retryOn = ConnectException.class)
+        @Classify(causes = true)
+        String byCause(URI uri) {
+            return RestClient.create().get().uri(uri).retrieve().body(String.class);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        backend.close();
+    }
+
+    @Test
+    void unavailable_honorsRetryAfterAndOpensTheBreaker(VirtualTime time) throws Exception {
+        backend.answer(503);
+        backend.retryAfter = "30";
+        assertThat(client.send(backend.request("GET")).statusCode()).isEqualTo(503);
+        assertThat(time.now()).isEqualTo(Duration.ofSeconds(90));
+        assertThatThrownBy(() -> client.send(backend.request("GET"))).isInstanceOf(CircuitBreakerOpenException.class);
+        assertThat(backend.requests).hasValue(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"86400", "Tue, 31 Dec 2999 23:59:59 GMT"})
+    void longRetryAfter_isCapped(String value, VirtualTime time) throws Exception {
+        backend.answer(429, 200);
+        backend.retryAfter = value;
+        assertThat(client.send(backend.request("GET")).statusCode()).isEqualTo(200);
+        assertThat(time.now()).isEqualTo(Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET,404,1",
+        "GET,408,2",
+        "GET,500,2",
+        "GET,501,1",
+        "PUT,503,2",
+        "POST,503,1",
+        "PATCH,502,1",
+        "POST,429,2",
+        "POST,0,1",
+        "PUT,0,2"
+    })
+    void statusAndMethod_decideForEveryClient(String method, int status, int requests) {
+        HttpRequest request = backend.request(method);
+        HttpMethod verb = HttpMethod.valueOf(method);
+        RestTemplate template = new RestTemplate(new JdkClientHttpRequestFactory(Backend.CLIENT));
+        Map<String, Callable<?>> clients = Map.of(
+                "JDK",
+                () -> client.send(request),
+                "JDK, asynchronous",
+                () -> client.sendAsync(request).get(),
+                "RestTemplate",
+                () -> client.call(() -> template.exchange(backend.uri, verb, null, String.class)),
+                "WebClient",
+                () -> client.reactive(webClient(verb)).block());
+        clients.forEach((name, call) -> {
+            backend.answer(status, 200);
+            Throwable failure = catchThrowable(call::call);
+            assertThat(backend.requests).as("%s: %s", name, failure).hasValue(requests);
+        });
+    }
+
+    private Mono<String> webClient(HttpMethod method) {
+        return WebClient.create().method(method).uri(backend.uri).retrieve().bodyToMono(String.class);
+    }
+
+    @Test
+    void post_isSeenInTheResponseOrAnnotation_unlessDeclaredIdempotent() throws Exception {
+        Callable<HttpResponse<String>> post =
+                () -> Backend.CLIENT.send(backend.request("POST"), BodyHandlers.ofString());
+        backend.answer(503, 503, 503, 200);
+        assertThat(client.call(post).statusCode()).isEqualTo(503);
+        assertThatThrownBy(() -> client.exchange(() ->
+                        RestClient.create().post().uri(backend.uri).retrieve().body(String.class)))
+                .hasMessageContaining("503");
+        assertThat(client.search(post).statusCode()).isEqualTo(200);
+        assertThat(backend.requests).hasValue(4);
+    }
+
+    @Test
+    void refusedConnection_isRetriedForPostAndByCause(RecordedEvents events) throws Exception {
+        try (Socket port = Backend.refusing()) {
+            URI uri = URI.create("http://127.0.0.1:" + port.getLocalPort());
+            assertThatThrownBy(() -> client.send(HttpRequest.newBuilder(uri)
+                            .POST(BodyPublishers.noBody())
+                            .build()))
+                    .isInstanceOf(ConnectException.class);
+            assertThatThrownBy(() -> client.byCause(uri)).isInstanceOf(ResourceAccessException.class);
+        }
+        assertThat(events.of(Event.AttemptFailed.class)).hasSize(6);
+    }
+
+    @Test
+    void restClient_honorsRetryAfterInExceptionsAndEntities(VirtualTime time) throws Exception {
+        backend.answer(429, 200, 503, 200);
+        backend.retryAfter = "3";
+        RestClient rest = RestClient.create(backend.uri);
+        assertThat(client.call(() -> rest.get().retrieve().body(String.class))).isEqualTo("ok");
+        ResponseEntity<String> entity = client.call(() -> rest.get()
+                .retrieve()
+                .onStatus(any -> true, (request, response) -> {})
+                .toEntity(String.class));
+        assertThat(entity.getStatusCode().value()).isEqualTo(200);
+        assertThat(time.now()).isEqualTo(Duration.ofSeconds(6));
+    }
+
+    @Test
+    void predicate_selectsAnyServerError() {
+        backend.answer(507, 404, 200);
+        assertThatThrownBy(() -> client.byPredicate(webClient(HttpMethod.GET)).block())
+                .isInstanceOf(WebClientResponseException.NotFound.class);
+    }
+
+    @Test
+    void streamedBody_isClosedBeforeTheRetry_butNotTheLast() throws Exception {
+        backend.answer(503);
+        List<InputStream> bodies = new ArrayList<>();
+        HttpResponse<InputStream> last = client.call(() -> {
+            bodies.forEach(each -> assertThatThrownBy(each::read).isInstanceOf(IOException.class));
+            HttpResponse<InputStream> response =
+                    Backend.CLIENT.send(backend.request("GET"), BodyHandlers.ofInputStream());
+            bodies.add(response.body());
+            return response;
+        });
+        assertThat(bodies).hasSize(4);
+        assertThat(last.body()).hasContent("ok");
+    }
+
+    interface Endpoint {
+        HttpResponse<String> send(String method) throws Exception;
+    }
+
+    @Classify(HttpFailures.class)
+    static class Balanced {
+        final List<Endpoint> all;
+
+        @Redundant(from = "all")
+        Endpoint pool;
+
+        Balanced(Backend... backends) {
+            all = Stream.of(backends)
+                    .<Endpoint>map(each -> method -> Backend.CLIENT.send(each.request(method), BodyHandlers.ofString()))
+                    .toList();
+        }
+
+        @Retry(jitter = 0)
+        int status(String method) throws Exception {
+            return pool.send(method).statusCode();
+        }
+    }
+
+    @Test
+    void pool_failsOverGetButNotPost_andTheRetryWaitsForTheFirstMember(VirtualTime time) throws Exception {
+        try (Backend second = new Backend()) {
+            backend.answer(503);
+            backend.retryAfter = "20";
+            second.answer(503, 200);
+            second.retryAfter = "7";
+            Balanced balanced = new Balanced(backend, second);
+            assertThat(balanced.status("POST")).isEqualTo(503);
+            assertThat(second.requests).hasValue(0);
+            assertThat(balanced.status("GET")).isEqualTo(200);
+            assertThat(time.now()).isEqualTo(Duration.ofSeconds(7));
+        }
+    }
+}
