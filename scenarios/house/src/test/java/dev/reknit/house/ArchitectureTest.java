@@ -45,6 +45,7 @@ class ArchitectureTest {
             "bulkhead", "circuitbreaker", "fallback", "hedge", "lock", "ratelimit", "redundancy", "retry", "timeout");
 
     private static final String RUNTIME = "dev.reknit.runtime.";
+    private static final String WITH_SUBPACKAGES = "durable|journal";
 
     private static final String[] JDK_AND_NULLNESS = {"java..", "org.jspecify.annotations"};
 
@@ -266,7 +267,7 @@ class ArchitectureTest {
         arrows.put("quorum", Set.of("", "config", "event", "lock", "metrics", "store", "time"));
         arrows.put("shipping", Set.of("", "event", "lock", "metrics", "quorum", "store", "store.internal", "time"));
         arrows.put("encoding.bytebuddy", Set.of("encoding"));
-        arrows.put("journal", Set.of("", "encoding", "state", "store"));
+        arrows.put("journal", Set.of("", "encoding", "state", "state.collections", "store"));
         arrows.put("atomic", Set.of("", "event", "metrics", "state", "store", "time", "view"));
         arrows.put(
                 "durable",
@@ -303,17 +304,42 @@ class ArchitectureTest {
                 .isSubsetOf(arrows.keySet());
         arrows.forEach((from, to) -> noClasses()
                 .that()
-                .resideInAPackage(runtime(from))
+                .resideInAPackage(runtime(from) + (from.matches(WITH_SUBPACKAGES) ? ".." : ""))
                 .and()
                 .doNotHaveFullyQualifiedName(RUNTIME + "Reknit")
                 .should()
                 .dependOnClassesThat(DescribedPredicate.describe(
                         "are in packages of the runtime other than " + to,
                         each -> (each.getPackageName() + ".").startsWith(RUNTIME)
-                                && !each.getPackageName().equals(runtime(from))
+                                && !inRuntime(each.getPackageName()).equals(from)
                                 && !each.getPackageName().equals(runtime("internal"))
                                 && !to.contains(inRuntime(each.getPackageName()))))
                 .check(HOUSE));
+    }
+
+    /** Some classes of command logging were released in the package {@code journal}, and have to stay there. */
+    @Test
+    void redoPath_doesNotUseCommandLogging() {
+        noClasses()
+                .that()
+                .haveNameMatching(
+                        RUNTIME + "(durable.(commit|changes|checkpoint)..*|journal.(ObjectLog|CommitRecord|LogIndex))")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(RUNTIME
+                        + "(.*[.]commands[.].*|journal.(Journal|Identities|OrderedCalls|Recorded|Replay.*|SameInputs))")
+                .check(HOUSE);
+    }
+
+    @Test
+    void restore_isNotUsedToSaveOrRecover() {
+        noClasses()
+                .that()
+                .haveNameMatching(RUNTIME + "durable.(changes|checkpoint|commands|commit|lifecycle|replica)[.].*")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(RUNTIME + "durable.restore")
+                .check(HOUSE);
     }
 
     /** The entry class uses packages above its own, so using it within the runtime would close a cycle. */
@@ -329,7 +355,9 @@ class ArchitectureTest {
     }
 
     private static String inRuntime(String name) {
-        return name.length() < RUNTIME.length() ? "" : name.substring(RUNTIME.length());
+        return name.length() < RUNTIME.length()
+                ? ""
+                : name.substring(RUNTIME.length()).replaceFirst("^(" + WITH_SUBPACKAGES + ")\\..*", "$1");
     }
 
     private static String runtime(String name) {

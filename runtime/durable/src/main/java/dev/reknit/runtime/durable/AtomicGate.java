@@ -4,6 +4,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicCalls;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.RolledBackException;
+import dev.reknit.runtime.durable.commit.TransactionUnit;
+import dev.reknit.runtime.durable.commit.UnitChanges;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.lock.TransactionWatch;

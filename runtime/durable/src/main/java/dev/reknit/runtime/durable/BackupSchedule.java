@@ -6,6 +6,7 @@ import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.metrics.BackupMeters;
 import dev.reknit.runtime.store.DiskFolder;
@@ -125,7 +126,7 @@ public final class BackupSchedule {
     }
 
     /** The same for an ordinary store. */
-    static @Nullable BackupSchedule of(String name, DurableStore store, @Nullable ClassLoader loader) {
+    public static @Nullable BackupSchedule of(String name, DurableStore store, @Nullable ClassLoader loader) {
         return of(name, store.environment(), loader, store::store, false);
     }
 
@@ -275,7 +276,7 @@ public final class BackupSchedule {
     }
 
     /** Has the backups for itself. */
-    <T> T using(Function<BackupRepository, T> reader) {
+    public <T> T using(Function<BackupRepository, T> reader) {
         synchronized (turn) {
             try (BackupRepository backups =
                     BackupRepository.open(DiskFolder.open(target), keys, environment.clock()::instant)) {
@@ -284,8 +285,7 @@ public final class BackupSchedule {
         }
     }
 
-    @Nullable
-    KeyProvider keys() {
+    public @Nullable KeyProvider keys() {
         return keys;
     }
 

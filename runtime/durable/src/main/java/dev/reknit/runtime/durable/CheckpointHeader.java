@@ -30,11 +30,11 @@ public record CheckpointHeader(
     }
 
     /** That of a checkpoint that says the same and builds on nothing. */
-    CheckpointHeader asFull() {
+    public CheckpointHeader asFull() {
         return new CheckpointHeader(identity, number, hash, root, 0, clean, failures, runMillis);
     }
 
-    void write(ByteBuffer to) {
+    public void write(ByteBuffer to) {
         to.put((byte) (identity.flag() | (clean ? CLEAN : 0)));
         identity.write(to);
         to.putLong(number);
@@ -46,7 +46,7 @@ public record CheckpointHeader(
     }
 
     /** The data of the record. */
-    byte[] bytes() {
+    public byte[] bytes() {
         for (int size = 1 << 8; ; size *= 2) {
             try {
                 ByteBuffer to = ByteBuffer.allocate(size);

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.Measures;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,8 @@ public record CheckpointStatus(
     public record Written(
             long number, Instant time, boolean full, long bytes, long pauseNanos, long tookNanos, long position) {}
 
-    static CheckpointStatus of(DurableObject durable) {
+    /** @hidden Internal; not part of the API. */
+    public static CheckpointStatus of(DurableObject durable) {
         Measures measures = durable.measures();
         return new CheckpointStatus(
                 durable.toString(),

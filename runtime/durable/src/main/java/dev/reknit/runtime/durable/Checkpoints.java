@@ -2,6 +2,13 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.checkpoint.CheckpointWriter;
+import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.state.UndoLog;
@@ -82,7 +89,8 @@ public final class Checkpoints {
         return checkpointAll(known.durables());
     }
 
-    static int checkpointAll(List<DurableObject> durables) {
+    /** @hidden Internal; not part of the API. */
+    public static int checkpointAll(List<DurableObject> durables) {
         List<CompletableFuture<@Nullable Void>> under = new ArrayList<>();
         for (DurableObject each : durables) {
             if (each.state() == DurableObject.State.READY) {
@@ -273,7 +281,8 @@ public final class Checkpoints {
         }
     }
 
-    static void join(CompletableFuture<@Nullable Void> future) {
+    /** @hidden Internal; not part of the API. */
+    public static void join(CompletableFuture<@Nullable Void> future) {
         CheckpointWriter.await(future);
         try {
             future.join();

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.JournalGate;
 import dev.reknit.runtime.journal.JournalGate.JournaledCall;
@@ -17,9 +18,11 @@ import java.util.function.Predicate;
 /**
  * The journaled methods that record the outcomes of deliveries. Each durable class with an {@link Outbox} has them
  * besides its own. An annotated method declares the journal entry; the static method of the same name implements it.
+ *
+ * @hidden Internal; not part of the API.
  */
 @Checkpointed
-abstract class Delivered {
+public abstract class Delivered {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
     private static final Operation DELIVERED = Operation.of("delivered", String.class);
     private static final Operation FAILED = Operation.of("failed", String.class);
@@ -30,7 +33,7 @@ abstract class Delivered {
     private Delivered() {}
 
     /** Adds the methods to those of a class. */
-    static JournaledMethods addTo(JournaledMethods methods) {
+    public static JournaledMethods addTo(JournaledMethods methods) {
         List.of(DELIVERED, FAILED, DEAD, RETRIED, DROPPED).forEach(each -> methods.and(each.method, each.call));
         return methods;
     }

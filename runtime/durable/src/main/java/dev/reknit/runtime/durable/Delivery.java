@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.StoreException;
@@ -22,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers the messages of one {@link Outbox} in order: waits until the object's changes are durable, calls the handler,
  * and records the outcome as a {@link Delivered} call. Keeps the object reachable while messages wait. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
-final class Delivery<T> {
+public final class Delivery<T> {
     private static final long IDLE_SECONDS = 1;
     private static final long LONGEST_WAIT_SECONDS = 30;
     private static final long UNSETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -61,7 +64,7 @@ final class Delivery<T> {
     }
 
     /** Those of the outboxes of an object; none unless it has its state and is still in use. */
-    static List<Delivery<?>> of(DurableObject owner) {
+    public static List<Delivery<?>> of(DurableObject owner) {
         Object object = owner.object();
         List<Delivery<?>> all = new ArrayList<>();
         if (object != null && owner.state() == DurableObject.State.READY) {
@@ -103,7 +106,7 @@ final class Delivery<T> {
     }
 
     /** Returns when all messages are delivered, the handler has thrown, or it has taken too long. An interrupt ends the waiting, and is kept. */
-    void await() {
+    public void await() {
         if (outbox.size() == 0 || Thread.currentThread() == worker) {
             return;
         }
@@ -117,7 +120,7 @@ final class Delivery<T> {
     }
 
     /** The object was released: warns of messages that are left. */
-    void tellLeft() {
+    public void tellLeft() {
         int left = outbox.size();
         if (left > 0) {
             owner.store().report(StoreCode.OUTBOX_NOT_DRAINED, owner, field, left);

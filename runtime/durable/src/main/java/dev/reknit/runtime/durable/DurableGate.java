@@ -1,6 +1,12 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
+import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.lifecycle.Recovery;
+import dev.reknit.runtime.durable.lifecycle.SubclassKind;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.atomic.AtomicReference;

@@ -16,32 +16,32 @@ public record Identity(String name, @Nullable String key) {
     static final int HAS_KEY = 1;
 
     /** The same object under another name. */
-    Identity named(String other) {
+    public Identity named(String other) {
         return new Identity(other, key);
     }
 
-    int flag() {
+    public int flag() {
         return key == null ? 0 : HAS_KEY;
     }
 
-    void write(ByteBuffer to) {
+    public void write(ByteBuffer to) {
         putText(to, name);
         if (key != null) {
             putText(to, key);
         }
     }
 
-    static Identity read(ByteBuffer from, int flags) {
+    public static Identity read(ByteBuffer from, int flags) {
         return new Identity(text(from), (flags & HAS_KEY) == 0 ? null : text(from));
     }
 
-    static void putText(ByteBuffer to, String text) {
+    public static void putText(ByteBuffer to, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         to.putInt(bytes.length);
         to.put(bytes);
     }
 
-    static String text(ByteBuffer from) {
+    public static String text(ByteBuffer from) {
         byte[] bytes = new byte[from.getInt()];
         from.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);

@@ -1,5 +1,9 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
+import dev.reknit.runtime.durable.checkpoint.MissingCheckpoint;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.Flaw;

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateReader;
 import dev.reknit.runtime.encoding.StateWriter;
@@ -220,8 +221,12 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         return messages.peek();
     }
 
-    /** Returns all of the state, for a restore that must leave it as it is. */
-    List<Queue<?>> queues() {
+    /**
+     * Returns all of the state, for a restore that must leave it as it is.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public List<Queue<?>> queues() {
         return List.of(messages, deadLetters, failedAttempts);
     }
 
@@ -278,8 +283,12 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         return delivery;
     }
 
-    /** Starts delivery, after the object has been recovered. */
-    void open(DurableObject owner, Object self, String field) {
+    /**
+     * Starts delivery, after the object has been recovered.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void open(DurableObject owner, Object self, String field) {
         Delivery<T> opened = new Delivery<>(this, owner, self, field);
         delivery = opened;
         if (!messages.isEmpty()) {

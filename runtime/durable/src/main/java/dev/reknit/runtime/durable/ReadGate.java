@@ -1,6 +1,8 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.durable.commit.EarlyReads;
+import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Scope;
@@ -65,8 +67,12 @@ public final class ReadGate {
         return gate;
     }
 
-    /** Has the methods that a class declares look whether their object is replicated; false if it has no gate. */
-    static boolean switchOn(Class<?> type) {
+    /**
+     * Has the methods that a class declares look whether their object is replicated; false if it has no gate.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static boolean switchOn(Class<?> type) {
         ReadGate gate = GATES.get(type).get();
         if (gate != null) {
             gate.replicated = true;

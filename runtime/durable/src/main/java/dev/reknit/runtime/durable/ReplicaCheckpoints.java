@@ -1,6 +1,11 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.SharedObjects;
+import dev.reknit.runtime.durable.replica.ReplicaImage;
 import dev.reknit.runtime.encoding.FieldNotes;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.StateHash;

@@ -2,6 +2,11 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.Redundant;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.lifecycle.SubclassKind;
+import dev.reknit.runtime.durable.replica.Replica;
+import dev.reknit.runtime.durable.replica.ReplicaMethod;
+import dev.reknit.runtime.durable.replica.ReplicaSet;
 import dev.reknit.runtime.journal.SameInputs;
 import dev.reknit.runtime.redundancy.ReplicaPool;
 import java.lang.invoke.MethodHandle;

@@ -1,5 +1,8 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.replica.ReplicaSet;
+
 /** What a program may ask about the replicas of a {@link dev.reknit.Redundant} class. They are numbered from 0. Safe for use by several threads. */
 public final class Replicas {
     private Replicas() {}

@@ -45,15 +45,15 @@ public final class StoreBackups {
             return new Moment(backup.ended(), backup.position());
         }
 
-        boolean isTime() {
+        public boolean isTime() {
             return position == Long.MAX_VALUE;
         }
 
-        boolean isBefore(Backup backup) {
+        public boolean isBefore(Backup backup) {
             return !backup.ended().isAfter(time) && backup.position() <= position;
         }
 
-        boolean isBehind(Backup backup) {
+        public boolean isBehind(Backup backup) {
             return isTime() ? backup.begun().isAfter(time) : backup.position() >= position;
         }
     }
@@ -84,13 +84,13 @@ public final class StoreBackups {
     }
 
     /** The backups of a store, oldest first. */
-    static List<Backup> of(BackupRepository backups, String source) {
+    public static List<Backup> of(BackupRepository backups, String source) {
         return backups.backups().stream()
                 .filter(each -> each.isStore() && each.source().equals(source))
                 .toList();
     }
 
-    static StoreException nowhere(BackupRepository backups, String source, Moment moment, String why) {
+    public static StoreException nowhere(BackupRepository backups, String source, Moment moment, String why) {
         String before = of(backups, source).stream()
                 .filter(moment::isBefore)
                 .reduce((one, later) -> later)

@@ -2,8 +2,13 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.durable.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.restore.Archive;
+import dev.reknit.runtime.durable.restore.ObjectHistory;
+import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.restore.ObjectImport;
+import dev.reknit.runtime.durable.restore.Timeline;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
@@ -237,7 +242,7 @@ public final class StoreRestore {
                         : "name one of " + some(fitting)));
     }
 
-    static String some(List<Identity> objects) {
+    public static String some(List<Identity> objects) {
         int most = 10;
         String named = objects.stream().limit(most).map(Identity::toString).collect(Collectors.joining(", "));
         return objects.isEmpty()

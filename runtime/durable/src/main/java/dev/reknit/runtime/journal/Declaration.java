@@ -42,7 +42,7 @@ public record Declaration(
         }
 
         /** As {@link dev.reknit.runtime.encoding.ParameterTypes#text}. */
-        String generic() {
+        public String generic() {
             return signature.substring(descriptor().length());
         }
     }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.journal;
 
 import dev.reknit.runtime.encoding.CallEncoding;
+import dev.reknit.runtime.journal.commands.EntryInvoker;
 import dev.reknit.runtime.state.UndoLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ public final class Identities implements CallEncoding.Known {
         return others;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return count == 0;
     }
 
@@ -87,7 +88,7 @@ public final class Identities implements CallEncoding.Known {
         return Integer.BYTES + count * EACH;
     }
 
-    void write(ByteBuffer to) {
+    public void write(ByteBuffer to) {
         to.putInt(count);
         for (int i = 0; i < count; i++) {
             to.putInt(places[i]);
@@ -112,7 +113,7 @@ public final class Identities implements CallEncoding.Known {
      * @return by the places
      * @throws ReplayException if one is not there
      */
-    static Map<Integer, Object> find(
+    public static Map<Integer, Object> find(
             Map<Integer, Long> numbers, LongFunction<@Nullable Object> objects, long position, EntryInvoker runner) {
         if (numbers.isEmpty()) {
             return Map.of();

@@ -3,6 +3,14 @@ package dev.reknit.runtime.journal;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.journal.commands.Arguments;
+import dev.reknit.runtime.journal.commands.CommandCall;
+import dev.reknit.runtime.journal.commands.CurrentCall;
+import dev.reknit.runtime.journal.commands.Done;
+import dev.reknit.runtime.journal.commands.Entry;
+import dev.reknit.runtime.journal.commands.RecordedInputs;
+import dev.reknit.runtime.journal.commands.Replay;
+import dev.reknit.runtime.journal.commands.UuidSecret;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.RecordReader;
@@ -179,7 +187,7 @@ public final class Journal {
     }
 
     /** Reads what the log has of the object, among others. */
-    void read(LoggedObject object, long from, RecordReader reader) {
+    public void read(LoggedObject object, long from, RecordReader reader) {
         index.read(store(), object, from, reader);
     }
 
@@ -240,8 +248,7 @@ public final class Journal {
      * @return the moment of it; null if it is a part of another
      * @throws IllegalStateException if it may not be made here or now
      */
-    @Nullable
-    RecordedInputs enter(CurrentCall current, JournaledMethod method) {
+    public @Nullable RecordedInputs enter(CurrentCall current, JournaledMethod method) {
         Journal around = current.journal();
         if (around == this) {
             return null;
@@ -255,35 +262,34 @@ public final class Journal {
     }
 
     /** Of the call that goes on, unless it is made again or by replicas. */
-    RecordedInputs inputs() {
+    public RecordedInputs inputs() {
         return inputs;
     }
 
-    @Nullable
-    CommandCall outermost() {
+    public @Nullable CommandCall outermost() {
         return outermost;
     }
 
-    void outermost(CommandCall call) {
+    public void outermost(CommandCall call) {
         outermost = call;
     }
 
     /** Whether the call that begins is one that is run again; asked once for each. */
-    boolean takeReplaying() {
+    public boolean takeReplaying() {
         boolean is = replaying;
         replaying = false;
         return is;
     }
 
     /** Gives that call the objects of the state among its arguments, as {@link Identities} did at first. */
-    void reachReplayed(UndoLog log) {
+    public void reachReplayed(UndoLog log) {
         for (Object each : replayedParts) {
             UndoLog.reachElement(each, log);
         }
         replayedParts = List.of();
     }
 
-    void replayNext(Entry entry, Collection<Object> parts) {
+    public void replayNext(Entry entry, Collection<Object> parts) {
         replaying = true;
         replayedParts = parts;
         ofFirstVersion = !entry.returned();
@@ -291,26 +297,26 @@ public final class Journal {
     }
 
     /** Whether a run of the program ended in good order behind a position. */
-    boolean hasEndedWellAfter(long position) {
+    public boolean hasEndedWellAfter(long position) {
         return index.hasEndedWellAfter(position);
     }
 
     /** Whether the hash of the call is that of the first version of the log. */
-    boolean isOfFirstVersion() {
+    public boolean isOfFirstVersion() {
         return ofFirstVersion;
     }
 
     /** Whether what the call that was run again had changed was taken back. */
-    boolean wasTakenBack() {
+    public boolean wasTakenBack() {
         return takenBack;
     }
 
-    void takenBack() {
+    public void takenBack() {
         takenBack = true;
     }
 
     /** Takes the arguments of the next entry. */
-    StateWriter arguments(JournaledMethod method) {
+    public StateWriter arguments(JournaledMethod method) {
         return arguments.begin(method);
     }
 
@@ -320,7 +326,7 @@ public final class Journal {
      * @throws dev.reknit.StateCaptureException if an argument cannot be saved
      * @throws StoreException if the store has ended
      */
-    void prepare(JournaledMethod method, JournalOwner owner, UndoLog log) {
+    public void prepare(JournaledMethod method, JournalOwner owner, UndoLog log) {
         identities.begin(owner, log);
         arguments.end(identities);
         int length = Entry.BYTES + RecordType.SECRET_BYTES + identities.length() + arguments.length();
@@ -347,7 +353,7 @@ public final class Journal {
      *
      * @throws StoreException if it cannot be written; it is not there then, and the call is to be taken back
      */
-    long append(JournaledMethod method, RecordedInputs moment) {
+    public long append(JournaledMethod method, RecordedInputs moment) {
         try {
             Region asked = moment.regionIfAsked();
             if (asked != null && !asked.equals(region)) {
@@ -378,12 +384,12 @@ public final class Journal {
      *
      * @throws StoreException if that will never be
      */
-    void awaitCall(long position, JournaledMethod method) {
+    public void awaitCall(long position, JournaledMethod method) {
         log.awaitCall(Math.max(position, behindCall), method);
     }
 
     /** The objects that the call which was prepared last was given, but for those of the state. */
-    List<Object> given() {
+    public List<Object> given() {
         return identities.without(arguments.objects());
     }
 
@@ -407,17 +413,17 @@ public final class Journal {
         return log.abort(entry);
     }
 
-    void hash(long now) {
+    public void hash(long now) {
         log.hash(now);
     }
 
     /** What the last call did is now part of the state. */
-    void keepDone() {
+    public void keepDone() {
         hash(done.after());
     }
 
     /** What the call did that returned last. */
-    Done lastDone() {
+    public Done lastDone() {
         return done;
     }
 
@@ -425,7 +431,7 @@ public final class Journal {
         return log.store();
     }
 
-    JournaledMethods methods() {
+    public JournaledMethods methods() {
         return methods;
     }
 

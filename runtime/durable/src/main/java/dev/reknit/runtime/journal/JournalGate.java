@@ -2,6 +2,8 @@ package dev.reknit.runtime.journal;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.journal.commands.CommandCall;
+import dev.reknit.runtime.journal.commands.CurrentCall;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.Several;

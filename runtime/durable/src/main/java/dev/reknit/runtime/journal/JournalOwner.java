@@ -2,6 +2,7 @@ package dev.reknit.runtime.journal;
 
 import dev.reknit.runtime.encoding.StateOwner;
 import dev.reknit.runtime.encoding.WrittenHash;
+import dev.reknit.runtime.journal.commands.CurrentCall;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;

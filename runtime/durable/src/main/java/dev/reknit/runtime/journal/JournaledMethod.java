@@ -63,7 +63,7 @@ public record JournaledMethod(
         return durability != Durability.ASYNC && !added;
     }
 
-    String descriptor() {
+    public String descriptor() {
         return MethodType.methodType(void.class, method.getParameterTypes()).toMethodDescriptorString();
     }
 

@@ -152,8 +152,7 @@ public final class JournaledMethods {
     }
 
     /** The one that runs entries of a name and version; null if there is none. */
-    @Nullable
-    JournaledMethod find(String entry) {
+    public @Nullable JournaledMethod find(String entry) {
         return byEntry.get(entry);
     }
 

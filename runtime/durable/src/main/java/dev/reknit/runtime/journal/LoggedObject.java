@@ -169,12 +169,12 @@ public final class LoggedObject {
     }
 
     /** Whether a call did not happen after all. */
-    boolean isAborted(long position) {
+    public boolean isAborted(long position) {
         return !aborted.isEmpty() && aborted.containsKey(position);
     }
 
     /** Whether there are calls between two positions that did not happen after all. */
-    boolean hasAbortedBetween(long after, long before) {
+    public boolean hasAbortedBetween(long after, long before) {
         return after + 1 < before && !aborted.subMap(after + 1, before).isEmpty();
     }
 

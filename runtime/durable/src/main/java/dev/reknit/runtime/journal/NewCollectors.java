@@ -1,5 +1,6 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.journal.commands.CurrentCall;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import dev.reknit.runtime.state.collections.TrackedHashMap;
 import dev.reknit.runtime.state.collections.TrackedHashSet;

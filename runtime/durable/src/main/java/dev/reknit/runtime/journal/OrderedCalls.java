@@ -10,6 +10,12 @@ import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
+import dev.reknit.runtime.journal.commands.CurrentCall;
+import dev.reknit.runtime.journal.commands.Entry;
+import dev.reknit.runtime.journal.commands.EntryInvoker;
+import dev.reknit.runtime.journal.commands.RecordedInputs;
+import dev.reknit.runtime.journal.commands.Replay;
+import dev.reknit.runtime.journal.commands.UuidSecret;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
@@ -123,7 +129,7 @@ public final class OrderedCalls {
     private record Head(byte[] bytes, String name) {}
 
     /** One call, from its arguments to its answer. */
-    final class Sent {
+    public final class Sent {
         private final Object self;
         private final JournaledMethod method;
         private final ClassTable classes = new ClassTable();
@@ -135,12 +141,11 @@ public final class OrderedCalls {
             classes.allow(types);
         }
 
-        StateWriter arguments() {
+        public StateWriter arguments() {
             return arguments.begin(method);
         }
 
-        @Nullable
-        Object answer() throws Throwable {
+        public @Nullable Object answer() throws Throwable {
             Head head = heads.computeIfAbsent(method, each -> new Head(head(each), each.toString()));
             return sender.send(
                     encoded(head.bytes(), classes, arguments), head.name(), CallMemory.of(self, method.method()));

@@ -14,7 +14,7 @@ import java.util.TimeZone;
  */
 public record Region(String zone, Locale locale, Locale format) {
     /** That of this process now. */
-    static Region now() {
+    public static Region now() {
         return new Region(
                 TimeZone.getDefault().getID(), Locale.getDefault(), Locale.getDefault(Locale.Category.FORMAT));
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplayException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    ReplayException(long position, String method, String reason, @Nullable Throwable cause) {
+    public ReplayException(long position, String method, String reason, @Nullable Throwable cause) {
         super((position == 0 ? "" : "at position " + position + " of the log, ") + method + ": " + reason, cause);
     }
 }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.journal;
 
+import dev.reknit.runtime.journal.commands.CurrentCall;
+import dev.reknit.runtime.journal.commands.RecordedInputs;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.replica.ReplicaImage;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.store.ObservedStore;
 import dev.reknit.runtime.store.Store;

@@ -3,6 +3,8 @@ package dev.reknit.runtime.durable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.StoreBean;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.testkit.crash.Fault;

@@ -8,6 +8,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.store.ForwardingStore;
 import dev.reknit.runtime.store.RecordReader;

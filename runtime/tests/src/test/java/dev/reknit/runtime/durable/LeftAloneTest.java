@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.StoreCode;

@@ -12,6 +12,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Stateful;
 import dev.reknit.Strategy;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.redundancy.Aligned;
 import dev.reknit.runtime.reliability.Lifetimes;

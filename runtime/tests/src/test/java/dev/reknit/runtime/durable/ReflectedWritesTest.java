@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.EventCode;
 import dev.reknit.runtime.event.StoreCode;

@@ -13,6 +13,7 @@ import dev.reknit.NoMajorityException;
 import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.redundancy.Aligned;

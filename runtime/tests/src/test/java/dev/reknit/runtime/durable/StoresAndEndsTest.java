@@ -9,6 +9,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.Journaled;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.RecordWriter;

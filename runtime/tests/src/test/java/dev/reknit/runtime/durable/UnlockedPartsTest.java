@@ -7,6 +7,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.Arrays;

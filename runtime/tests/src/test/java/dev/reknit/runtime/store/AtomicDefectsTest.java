@@ -35,7 +35,7 @@ class AtomicDefectsTest {
     }
 
     static final List<Defect> OF_ONE_STORE = Sampled.of(List.of(
-            defect("an object is forgotten", "StoreParticipant", "write", "add", SKIPPED),
+            defect("the changes are not read", "LogIndex", "read", "committed", SKIPPED),
             defect("calls of a unit are in the log by themselves, too", "JournalGate", "open", "unit", NULL)));
 
     static final List<Defect> OF_RECOVERY = List.of(
@@ -48,7 +48,7 @@ class AtomicDefectsTest {
             defect("nobody asks who has decided", "SharedUnits", "settle", "isDecided", SKIPPED)));
 
     static final List<Defect> OF_RANDOM_UNITS = Sampled.of(List.of(
-            defect("an object is forgotten", "StoreParticipant", "write", "add", SKIPPED),
+            defect("the changes are not read", "LogIndex", "read", "committed", SKIPPED),
             defect("decided before the others are safe", "StoreParticipant", "awaitPrepared", "awaitDurable", SKIPPED),
             defect("calls of a unit are made again, too", "JournalGate", "open", "unit", NULL)));
 

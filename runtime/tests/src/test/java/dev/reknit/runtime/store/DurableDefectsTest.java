@@ -41,15 +41,15 @@ class DurableDefectsTest {
     }
 
     static final List<Defect> DEFECTS = Sampled.of(List.of(
-            defect("acknowledged before it is safe", "Journal", "await", "awaitDurable", SKIPPED),
-            defect("a call that threw is written", "JournalGate$JournaledCall", "failed", "leave", (code, call) -> {
+            defect("acknowledged before it is safe", "ObjectLog", "await", "awaitDurable", SKIPPED),
+            defect("a call that threw is written", "CommandCall", "failed", "leave", (code, call) -> {
                 code.visitInsn(Opcodes.DUP);
                 code.visitInsn(Opcodes.ACONST_NULL);
                 new Call(call.opcode(), call.owner(), "write", "(Ljava/lang/Object;)V", false).write(code);
                 call.write(code);
             }),
-            defect("no mark that a call was taken back", "JournalGate$JournaledCall", "abort", "abort", ZERO),
-            defect("the mark is not waited for", "JournalGate$JournaledCall", "abort", "afterwards", SKIPPED),
+            defect("no mark that a call was taken back", "CommandCall", "abort", "abort", ZERO),
+            defect("the mark is not waited for", "CommandCall", "abort", "afterwards", SKIPPED),
             defect("too much of the log is pruned", "DurableStore", "pruneLog", "neededFrom", plus(60)),
             defect("replay from one record too late", "Recovery", "fill", "position", plus(2)),
             defect("replay from one record too early", "Recovery", "fill", "position", plus(-1)),
@@ -62,11 +62,11 @@ class DurableDefectsTest {
             }),
             defect(
                     "what was changed outside of journaled calls is not logged",
-                    "UnsavedState",
+                    "CommandJournal",
                     "beforeCall",
-                    "log",
+                    "differsFromLog",
                     SKIPPED),
-            defect("checkpoints in the log are not read", "LoggedCheckpoints", "read", "take", SKIPPED),
+            defect("checkpoints in the log are not read", "LoggedCheckpoints", "readPart", "take", SKIPPED),
             defect("marks are not read", "LogIndex", "read", "aborted", (code, call) -> {
                 code.visitInsn(Opcodes.POP2);
                 code.visitInsn(Opcodes.POP2);
@@ -80,6 +80,22 @@ class DurableDefectsTest {
     @ParameterizedTest
     @FieldSource("DEFECTS")
     void defect_turnsTheSuiteRed(Defect defect) {
+        Mutant mutant = new Mutant(List.of(defect.mutation()));
+        assertThatThrownBy(() -> mutant.run(DurableSuite.OfCommands.class))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageNotContaining("there is nothing to change");
+    }
+
+    static final List<Defect> DEFECTS_OF_EFFECTS = Sampled.of(List.of(
+            defect("a rollback is not committed", "Compensation", "commitAndUnlock", "flush", SKIPPED),
+            defect("acknowledged before the fsync", "RedoCall", "succeeded", "awaitCall", SKIPPED),
+            defect("the undo log is not read", "UnsavedState", "collect", "readForCommit", SKIPPED),
+            defect("a rollback is not awaited", "Compensation", "await", "awaitDurable", SKIPPED),
+            defect("a file has a later position", "CheckpointTask", "takeChanges", "flushForFile", plus(3))));
+
+    @ParameterizedTest
+    @FieldSource("DEFECTS_OF_EFFECTS")
+    void defectOfEffects_turnsTheSuiteRed(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(DurableSuite.class))
                 .isInstanceOf(AssertionError.class)
@@ -112,6 +128,8 @@ class DurableDefectsTest {
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "as long as all the others")
     void noDefect_leavesTheSuitesGreen() {
         assertThatCode(() -> new Mutant(List.of()).run(DurableSuite.class)).doesNotThrowAnyException();
+        assertThatCode(() -> new Mutant(List.of()).run(DurableSuite.OfCommands.class))
+                .doesNotThrowAnyException();
         assertThatCode(() -> new Mutant(List.of()).run(LivesSuite.class)).doesNotThrowAnyException();
     }
 }

@@ -1,0 +1,177 @@
+package dev.reknit.runtime.durable.changes;
+
+import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.Keys;
+import dev.reknit.runtime.state.ChangedObjects;
+import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.collections.BinOrder;
+import java.lang.reflect.Array;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which objects were changed since a checkpoint, and of maps and sets for which keys, as far as that is known. For whoever has the
+ * object's lock.
+ */
+public final class ChangedParts implements ChangedObjects {
+    /** With more than so many, what is gathered takes more memory than it is worth. */
+    private static final int MOST = 1 << 18;
+
+    private static final Set<@Nullable Object> ALL_KEYS = Set.of();
+
+    /** With the keys; null if anything may have changed. */
+    private @Nullable Map<Object, Set<@Nullable Object>> objects;
+
+    private int size;
+
+    /** More objects of which anything may have changed. Mostly nobody asks for those that a checkpoint has just written, and calls wait meanwhile. */
+    private List<Object> unsorted = List.of();
+
+    private ChangedParts(@Nullable Map<Object, Set<@Nullable Object>> objects) {
+        this.objects = objects;
+    }
+
+    /** Anything may have changed. */
+    static ChangedParts everything() {
+        return new ChangedParts(null);
+    }
+
+    /** Nothing has. */
+    public static ChangedParts nothing() {
+        return new ChangedParts(new IdentityHashMap<>());
+    }
+
+    public boolean isKnown() {
+        return objects != null;
+    }
+
+    /** Whether nothing was changed. */
+    public boolean isEmpty() {
+        return objects != null && objects.isEmpty() && unsorted.isEmpty();
+    }
+
+    /** Whether it is known that an object was changed, or that anything may have been. */
+    public boolean has(Object object) {
+        sort();
+        return objects == null || objects.containsKey(object);
+    }
+
+    /** The same for a key of a map or an element of a set. */
+    boolean has(Object collection, @Nullable Object key) {
+        sort();
+        if (objects == null) {
+            return true;
+        }
+        Set<@Nullable Object> keys = objects.get(collection);
+        return keys != null && (keys == ALL_KEYS || keys.contains(Keys.token(key)));
+    }
+
+    @Override
+    public void changed(Object object) {
+        if (objects == null) {
+            return;
+        }
+        if (object instanceof Undo || size >= MOST) {
+            objects = null;
+        } else if (objects.put(object, ALL_KEYS) == null) {
+            size++;
+        }
+    }
+
+    @Override
+    public void changed(Object collection, @Nullable Object key) {
+        if (objects == null) {
+            return;
+        }
+        Set<@Nullable Object> keys = objects.get(collection);
+        if (keys == ALL_KEYS) {
+            return;
+        }
+        if (size >= MOST || (keys == null && !Keys.areSavedFor(collection)) || isCheaperToCompare(collection, keys)) {
+            changed(collection);
+            return;
+        }
+        if (keys == null) {
+            keys = new LinkedHashSet<>(); // In the order in which they came into the collection.
+            objects.put(collection, keys);
+        }
+        if (keys.add(Keys.token(key))) {
+            size++;
+        }
+    }
+
+    @Override
+    public void changedElement(Object array, int index) {
+        changed(array, index);
+    }
+
+    private static boolean isCheaperToCompare(Object collection, @Nullable Set<?> indexes) {
+        return indexes != null
+                && collection.getClass().isArray()
+                && indexes.size() > Math.min(MOST / 16, Array.getLength(collection) / 32);
+    }
+
+    /** What this and another one have. One of the two becomes that, and is returned. */
+    ChangedParts merge(ChangedParts others) {
+        if (isEmpty()) {
+            return others;
+        }
+        add(others);
+        return this;
+    }
+
+    /** Adds what was gathered before. */
+    public void add(ChangedParts others) {
+        others.sort();
+        if (others.objects == null) {
+            objects = null;
+            return;
+        }
+        others.objects.forEach((object, keys) -> {
+            if (keys == ALL_KEYS) {
+                changed(object);
+            } else {
+                keys.forEach(key -> changed(object, key));
+            }
+        });
+    }
+
+    /** Adds objects of which anything may have changed; their list has to stay as it is. */
+    public void add(List<Object> others) {
+        sort();
+        if (size + others.size() > MOST) {
+            objects = null;
+        } else if (objects != null) {
+            size += others.size();
+            unsorted = others;
+        }
+    }
+
+    private void sort() {
+        for (int i = 0; objects != null && i < unsorted.size(); i++) {
+            objects.put(unsorted.get(i), ALL_KEYS);
+        }
+        unsorted = List.of();
+    }
+
+    /** Encodes the changes; with {@code keepsOrder}, so that small hash tables recover their iteration order. */
+    public void writeTo(GraphEncoding encoding, boolean keepsOrder) {
+        sort();
+        if (objects != null) {
+            if (keepsOrder) {
+                objects.replaceAll((object, keys) -> BinOrder.takeChanged(object) ? ALL_KEYS : keys);
+            }
+            objects.forEach((object, keys) -> {
+                if (keys == ALL_KEYS) {
+                    encoding.changed(object);
+                } else {
+                    encoding.changed(object, keys);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package dev.reknit.runtime.durable.changes;
+
+import dev.reknit.runtime.state.ChangedObjects;
+import dev.reknit.runtime.state.Several;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The objects that entries of an undo log are about, without those that were copied and hold what they held. */
+public final class WrittenObjects implements ChangedObjects {
+    private final List<Object> written = new ArrayList<>();
+
+    private WrittenObjects() {}
+
+    /** Those from a mark on, some more than once. */
+    public static List<Object> since(UndoLog log, int from) {
+        WrittenObjects found = new WrittenObjects();
+        log.changedSince(from, found);
+        return found.written;
+    }
+
+    @Override
+    public void changed(Object object) {
+        written.add(object);
+    }
+
+    @Override
+    public void changed(Object collection, @Nullable Object key) {
+        written.add(collection);
+    }
+
+    @Override
+    public void copied(Several all) {
+        all.forEachChanged(written::add);
+    }
+
+    @Override
+    public void copiedArray(Object array, Object before) {
+        if (!Objects.deepEquals(array, before)) {
+            written.add(array);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.reknit.runtime.durable.checkpoint;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Snapshot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A checkpoint that the log says is there, and that is not, or is not to be recognized. No crash explains that: one is written down after it is safe, and
+ * deleted after a newer one is.
+ *
+ * @param owner whose it is
+ * @param number its number
+ * @param newest the number of the one that builds on it, or its own
+ */
+public record MissingCheckpoint(Identity owner, long number, long newest) {
+    /** As what is wrong with a file. */
+    public Flaw flaw() {
+        return Flaw.damaged(
+                Snapshot.file(number), 0, "this checkpoint of " + owner + " is missing, or cannot be told for one");
+    }
+
+    /**
+     * Finds them.
+     *
+     * @param except the numbers of those that are there and damaged
+     */
+    public static List<MissingCheckpoint> in(
+            CheckpointDirectory directory, CheckpointIndex checkpointIndex, Set<Long> except) {
+        Map<Long, StoredCheckpoint> there = new HashMap<>();
+        checkpointIndex
+                .owners()
+                .forEach(owner -> checkpointIndex.of(owner).forEach(each -> there.put(each.number(), each)));
+        List<MissingCheckpoint> missing = new ArrayList<>();
+        Set<Long> known = new HashSet<>(except);
+        directory.all().forEach((identity, entry) -> {
+            for (long tip : expected(identity, entry, checkpointIndex)) {
+                long number = firstMissing(tip, there);
+                if (number != 0 && known.add(number)) {
+                    missing.add(new MissingCheckpoint(identity, number, tip));
+                }
+            }
+        });
+        return missing;
+    }
+
+    /** If there is one that is newer than the log says, those before it may have been deleted for it. */
+    private static List<Long> expected(
+            Identity identity, CheckpointDirectory.Entry entry, CheckpointIndex checkpointIndex) {
+        long newest = newest(checkpointIndex.of(identity));
+        for (String each : entry.formerNames()) {
+            newest = Math.max(newest, newest(checkpointIndex.of(identity.named(each))));
+        }
+        return newest > entry.newest() ? List.of(newest) : entry.checkpoints();
+    }
+
+    private static long newest(List<StoredCheckpoint> newestFirst) {
+        return newestFirst.isEmpty() ? 0 : newestFirst.get(0).number();
+    }
+
+    /** Of a checkpoint and those that it builds on; 0 if none is. */
+    private static long firstMissing(long tip, Map<Long, StoredCheckpoint> there) {
+        long number = tip;
+        while (number != 0) {
+            @Nullable StoredCheckpoint at = there.get(number);
+            if (at == null) {
+                return number;
+            }
+            number = at.header().base();
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,32 @@
+package dev.reknit.runtime.durable.checkpoint;
+
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.Snapshot;
+
+/**
+ * A checkpoint of one object that is in the store.
+ *
+ * @param owner whose it is: by another name than in the header, if it was written under a former one
+ */
+public record StoredCheckpoint(Snapshot snapshot, CheckpointHeader header, Identity owner) {
+    public StoredCheckpoint(Snapshot snapshot, CheckpointHeader header) {
+        this(snapshot, header, header.identity());
+    }
+
+    StoredCheckpoint ownedBy(Identity other) {
+        return new StoredCheckpoint(snapshot, header, other);
+    }
+
+    public boolean isUnderFormerName() {
+        return !owner.equals(header.identity());
+    }
+
+    public long number() {
+        return snapshot.number();
+    }
+
+    public long position() {
+        return snapshot.position();
+    }
+}

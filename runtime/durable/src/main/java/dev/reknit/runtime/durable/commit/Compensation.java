@@ -1,0 +1,64 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.runtime.durable.changes.ChangedParts;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.state.ChangedObjects;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.StoreException;
+import java.util.function.Consumer;
+
+/**
+ * Commits the parts that a rollback has restored, after journaled calls in its scope have committed them. Their records
+ * stay valid, since later ones may build on them. For the thread of the scope.
+ */
+final class Compensation implements Runnable {
+    private final DurableObject durable;
+    private final RedoJournal journal;
+    private final UndoLog log;
+    private final ChangedParts restored = ChangedParts.nothing();
+
+    Compensation(DurableObject durable, RedoJournal journal, UndoLog log, Consumer<ChangedObjects> parts) {
+        this.durable = durable;
+        this.journal = journal;
+        this.log = log;
+        parts.accept(restored);
+    }
+
+    /** Waits for the object's lock only when this thread holds no other, to avoid a deadlock. */
+    @Override
+    public void run() {
+        if (durable.lock().tryLock()) {
+            commitAndUnlock();
+        } else {
+            log.afterwards(() -> {
+                durable.lock().lock();
+                commitAndUnlock();
+            });
+        }
+    }
+
+    private void commitAndUnlock() {
+        try {
+            if (durable.state() == DurableObject.State.READY) {
+                durable.unsaved().restored(restored);
+                journal.flush();
+                long position = durable.log().last();
+                log.afterwards(() -> await(position));
+            }
+        } catch (RuntimeException | VirtualMachineError unsaved) {
+            durable.store().failed(durable, unsaved); // The next commit or checkpoint has the parts.
+            durable.changedOutside();
+        } finally {
+            durable.lock().unlock();
+        }
+    }
+
+    /** The changes must not reappear once the caller has seen the failure. */
+    private void await(long position) {
+        try {
+            durable.store().store().awaitDurable(position);
+        } catch (StoreException failed) {
+            // The store has reported that, and rejects every call from now on.
+        }
+    }
+}

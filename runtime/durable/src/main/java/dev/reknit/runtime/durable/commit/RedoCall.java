@@ -1,0 +1,120 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.encoding.CallEncoding;
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.StateWriter;
+import dev.reknit.runtime.journal.JournalGate;
+import dev.reknit.runtime.journal.JournaledMethod;
+import dev.reknit.runtime.journal.StoredArguments;
+import dev.reknit.runtime.state.Scope;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One journaled call that logs effects. It belongs to one scope, and so to one thread. */
+final class RedoCall extends JournalGate.JournaledCall {
+    private final DurableObject durable;
+    private final RedoJournal journal;
+    private final UndoLog log;
+    private @Nullable JournaledMethod method;
+    private boolean waits;
+
+    /** Finishes the encoding of the arguments while they are being put. */
+    private @Nullable Supplier<byte[]> encoding;
+
+    private byte[] arguments = Commit.NONE;
+
+    /** The position to wait for; 0 if the call has not committed. */
+    private long position;
+
+    RedoCall(DurableObject durable, RedoJournal journal, Scope scope, UndoLog log) {
+        super(scope);
+        this.durable = durable;
+        this.journal = journal;
+        this.log = log;
+    }
+
+    boolean isOf(Scope scope) {
+        return scope() == scope && method == null;
+    }
+
+    void begin(JournaledMethod called, boolean waitsItself) {
+        method = called;
+        waits = waitsItself;
+        position = 0;
+    }
+
+    JournaledMethod method() {
+        return Objects.requireNonNull(method);
+    }
+
+    @Override
+    public @Nullable StateWriter arguments() {
+        if (!method().storesArguments()) {
+            return null;
+        }
+        ClassTable classes = new ClassTable();
+        classes.allow(durable.types());
+        CallEncoding values = new CallEncoding(classes);
+        encoding = () -> StoredArguments.encode(method(), classes, values);
+        return values.begin(method());
+    }
+
+    @Override
+    public void written() {
+        arguments = Objects.requireNonNull(encoding).get();
+        int limit = durable.log().maxRecordBytes() / 2;
+        if (arguments.length > limit) {
+            throw new StateCaptureException(
+                    "The arguments of " + method + " on " + durable + " take " + arguments.length
+                            + " bytes in the log; allowed: up to " + limit
+                            + ". Remove arguments = true from @Journaled, or raise reknit.store.<name>.segmentBytes",
+                    null);
+        }
+    }
+
+    byte[] storedArguments() {
+        return arguments;
+    }
+
+    void committed(long awaited) {
+        position = awaited;
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        log.endRedo();
+        durable.forgetReferred();
+        end();
+        super.failed(failure);
+    }
+
+    @Override
+    public void succeeded(@Nullable Object result) {
+        JournaledMethod called = method();
+        log.endRedo();
+        try {
+            durable.lock().returned(result);
+            scope().commit(result, journal);
+        } finally {
+            end();
+        }
+        long awaited = position;
+        if (awaited != 0 && waits) {
+            durable.log().awaitCall(awaited, called);
+        } else if (awaited != 0) {
+            awaitLater(() -> durable.log().awaitCall(awaited, called));
+        }
+    }
+
+    private void end() {
+        method = null;
+        if (encoding != null) {
+            encoding = null;
+            arguments = Commit.NONE;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.atomic.PendingUnit;
+import dev.reknit.runtime.atomic.RolledBackException;
+import dev.reknit.runtime.event.AtomicEvent;
+import dev.reknit.runtime.metrics.AtomicMeters;
+import dev.reknit.runtime.state.CheckpointGate;
+import dev.reknit.runtime.state.Scope;
+import dev.reknit.runtime.state.UndoLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unit of a transaction that has begun before the first atomic method. It has a scope around those of all atomic methods that are called within the
+ * transaction. So what they have changed stays locked, and can be taken back, until the transaction has ended. For one thread.
+ */
+public final class TransactionUnit implements PendingUnit {
+    private final AtomicUnit unit;
+    private final Scope scope;
+    private final UndoLog log;
+
+    private final AtomicMeters meters;
+
+    private TransactionUnit(AtomicUnit unit, Scope scope, UndoLog log, AtomicMeters meters) {
+        this.meters = meters;
+        this.unit = unit;
+        this.scope = scope;
+        this.log = log;
+    }
+
+    /**
+     * Begins one, if this thread is in a transaction.
+     *
+     * @param gate of the atomic method that is about to be called
+     * @param meters of that method
+     * @return null if there is no transaction
+     */
+    public static @Nullable AtomicUnit begin(CheckpointGate gate, AtomicMeters meters) {
+        OuterTransaction transaction = Deciders.of(Environment.current()).current();
+        if (transaction == null) {
+            return null;
+        }
+        AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
+        Scope scope = gate.open(null, null, unit);
+        UndoLog log = scope.log();
+        if (log == null) {
+            return null;
+        }
+        unit.decidedBy(transaction);
+        transaction.attach(new TransactionUnit(unit, scope, log, meters));
+        return unit;
+    }
+
+    @Override
+    public AtomicUnit unit() {
+        return unit;
+    }
+
+    @Override
+    public boolean isFree() {
+        return AtomicUnit.current() == unit && log.depth() == 1;
+    }
+
+    @Override
+    public void commit() {
+        end(unit, meters, () -> scope.committed(unit));
+    }
+
+    /** Ends a unit, counts it, and tells that it has ended. Returns when it is safe. */
+    public static void end(AtomicUnit unit, AtomicMeters meters, Runnable commit) {
+        Environment environment = Environment.current();
+        boolean tells = environment.wants(AtomicEvent.Committed.class);
+        long returned = tells ? environment.clock().nanoTime() : 0;
+        try {
+            commit.run();
+        } catch (Throwable failure) {
+            meters.rolledBack();
+            throw failure;
+        }
+        try {
+            unit.awaitSafe();
+        } catch (Throwable unknown) {
+            meters.inDoubt();
+            throw unknown;
+        }
+        unit.counted();
+        if (!unit.changed().isEmpty()) {
+            long took = environment.clock().nanoTime() - returned;
+            environment.publish(new AtomicEvent.Committed(unit.site(), unit.changed(), unit.size(), took));
+        }
+    }
+
+    @Override
+    public void takeBack() {
+        unit.takeBack();
+        meters.rolledBack();
+        scope.failed(new RolledBackException());
+    }
+}

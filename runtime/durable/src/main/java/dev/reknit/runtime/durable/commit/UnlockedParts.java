@@ -1,0 +1,84 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.changes.HandedOutParts;
+import dev.reknit.runtime.durable.changes.TakenParts;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds arrays, dates and the like that an atomic unit has changed, and that belong to durable objects which it has not locked. For one thread. */
+final class UnlockedParts {
+    private final UndoLog log;
+
+    /** Null until somebody asks, as is the next: most units need neither. */
+    private @Nullable Set<Object> changed;
+
+    private @Nullable ObjectTable reader;
+
+    private UnlockedParts(UndoLog log) {
+        this.log = log;
+    }
+
+    /**
+     * Looks at all that this thread has {@linkplain TakenParts taken}.
+     *
+     * @throws dev.reknit.RefusedCallException if there is one
+     */
+    static void check(AtomicUnit unit, UndoLog log, List<DurableObject> locked) {
+        if (TakenParts.isEmpty()) {
+            return;
+        }
+        UnlockedParts found = new UnlockedParts(log);
+        TakenParts.drain((taken, from) -> {
+            if (!locked.contains(from.durable())) {
+                found.changedWithin(taken).forEach(each -> refuseIfPart(unit, each, from));
+            }
+        });
+    }
+
+    private List<Object> changedWithin(Object taken) {
+        if (changed().isEmpty()) {
+            return List.of();
+        }
+        ObjectTable known = reader;
+        if (known == null) {
+            known = ObjectTable.lookingOn();
+            reader = known;
+        }
+        List<Object> parts = new ArrayList<>();
+        HandedOutParts.forEach(List.of(taken), known, parts::add);
+        parts.retainAll(changed());
+        return parts;
+    }
+
+    /** It may have been removed from the state since. */
+    private static void refuseIfPart(AtomicUnit unit, Object part, UnsavedState from) {
+        Object self = from.durable().object();
+        if (self != null) {
+            unit.lock(self, unit.site());
+            if (from.has(part)) {
+                throw UnitChanges.notLocked(unit, part, from.durable());
+            }
+        }
+    }
+
+    private Set<Object> changed() {
+        Set<Object> known = changed;
+        if (known == null) {
+            known = Collections.newSetFromMap(new IdentityHashMap<>());
+            WrittenObjects.since(log, 0).stream().filter(CopyRules::isCopied).forEach(known::add);
+            changed = known;
+        }
+        return known;
+    }
+}

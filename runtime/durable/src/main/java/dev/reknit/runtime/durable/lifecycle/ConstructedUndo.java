@@ -1,0 +1,33 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.Objects;
+
+/** The entry of a durable object that an atomic unit has constructed. Taking it back frees the identity. */
+final class ConstructedUndo extends Undo {
+    private static final Undo CONSTRUCTED = new ConstructedUndo();
+
+    private ConstructedUndo() {}
+
+    static void note(UndoLog log, DurableObject constructed) {
+        log.begin(1, 0);
+        log.put(constructed);
+        log.end(CONSTRUCTED);
+    }
+
+    @Override
+    protected void undo(UndoLog log) {
+        ((DurableObject) Objects.requireNonNull(log.takeReference())).origin().constructedInVain();
+    }
+
+    @Override
+    protected boolean isAboutState() {
+        return false;
+    }
+
+    @Override
+    public String toString() {
+        return "a new object";
+    }
+}

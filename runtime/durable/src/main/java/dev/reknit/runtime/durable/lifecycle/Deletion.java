@@ -1,0 +1,115 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.RecordEraser;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes objects for good: nothing of them is in any file of the store afterwards, their names and keys included. The log says first that they are given
+ * up, and who they were, so that a crash leaves either all of them or a deletion that the next opening ends. Then their checkpoints are deleted, and their
+ * records in the log erased, with what it said first as the last of them. What objects with their identities write from then on is behind that, and stays.
+ */
+final class Deletion implements RecordEraser {
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+    private final DurableStore store;
+
+    /** Where the log says that they are given up. */
+    private final Map<Identity, Long> identities = new HashMap<>();
+
+    /** The same by their numbers in the log. */
+    private final Map<Long, Long> numbers = new HashMap<>();
+
+    Deletion(DurableStore store) {
+        this.store = store;
+    }
+
+    /** Writes down that objects are given up; nothing is left of their states then. */
+    void begin(Collection<Identity> all) {
+        Map<Identity, Set<Long>> known = new HashMap<>();
+        all.forEach(each -> known.put(each, numbers(each)));
+        store.store().read(store.store().first(), (position, type, data) -> {
+            if (type == RecordType.DECLARATION) {
+                Declaration declaration = Declaration.read(data);
+                Set<Long> own = known.get(new Identity(declaration.name(), declaration.key()));
+                if (own != null) {
+                    own.add(declaration.objectAt(position));
+                }
+            }
+        });
+        Map<Identity, Long> positions = new HashMap<>();
+        known.forEach(
+                (identity, own) -> positions.put(identity, store.directory().giveUp(store.store(), identity, own)));
+        store.store().awaitDurable(Collections.max(positions.values()));
+        positions.forEach((identity, position) -> goOn(identity, known.getOrDefault(identity, Set.of()), position));
+    }
+
+    private Set<Long> numbers(Identity identity) {
+        Set<Long> found = new HashSet<>();
+        store.checkpointIndex()
+                .of(identity)
+                .forEach(each -> found.add(each.header().number()));
+        CheckpointDirectory.Entry entry = store.directory().find(identity);
+        found.add(entry == null ? 0 : entry.number());
+        found.add(store.index().numberOf(identity.name(), identity.key()));
+        for (CheckpointDirectory.Deleted each : store.directory().unfinished()) {
+            found.addAll(each.identity().equals(identity) ? each.numbers() : List.of());
+        }
+        found.remove(0L);
+        return found;
+    }
+
+    /**
+     * Takes up one that was begun.
+     *
+     * @param position of the record that says so
+     */
+    void goOn(Identity identity, Collection<Long> own, long position) {
+        identities.put(identity, position);
+        own.forEach(each -> numbers.put(each, position));
+        for (StoredCheckpoint each : store.checkpointIndex().takeBefore(identity, position)) {
+            store.store().deleteSnapshot(each.snapshot());
+        }
+    }
+
+    /**
+     * Erases what the log has of them.
+     *
+     * @throws dev.reknit.runtime.store.StoreException if that fails; the next opening goes on with it
+     */
+    void end() {
+        if (!identities.isEmpty()) {
+            store.store().erase(this);
+            store.directory().finished(identities.keySet());
+        }
+    }
+
+    @Override
+    public @Nullable ByteBuffer remains(long position, int type, ByteBuffer data) {
+        if (type == RecordType.OBJECTS) {
+            return CheckpointDirectory.without(identities, position, data);
+        }
+        if (type == RecordType.COMMIT) {
+            return CommitRecord.erase(data, object -> position < numbers.getOrDefault(object, 0L));
+        }
+        if (type == RecordType.RUN || type == RecordType.UNIT || type == RecordType.LIFETIMES) {
+            return null; // Nothing of an object is in them but its number.
+        }
+        long number = data.getLong(data.position());
+        Long until = numbers.get(number == 0 ? position : number);
+        return until != null && position < until ? NOTHING : null;
+    }
+}

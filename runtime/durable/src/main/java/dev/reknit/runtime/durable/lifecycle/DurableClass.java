@@ -1,0 +1,267 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.FormerNames;
+import dev.reknit.Key;
+import dev.reknit.OnDivergence;
+import dev.reknit.Recover;
+import dev.reknit.runtime.durable.Delivered;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.durable.checkpoint.YoungDaly;
+import dev.reknit.runtime.journal.JournaledMethods;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the annotations of a durable class say. Immutable.
+ *
+ * @param name of its objects in the store
+ * @param formerNames what they were called before
+ * @param store the name of the store
+ * @param every how many calls there may be between checkpoints; 0 for any number
+ * @param intervalNanos how long it may take from a change to a checkpoint; 0 for ever, {@link Checkpointed#AUTO} for what {@link
+ *     YoungDaly} says
+ * @param keep how many checkpoints are kept
+ * @param classes the names of the classes that the state may have objects of
+ * @param reflects whether the weaver has seen that its methods lead to writes by reflection
+ * @param logsEffects whether its journaled calls write redo records, rather than commands
+ * @param outboxes read the fields that have one, by their names
+ * @param key reads the key; null if there is none
+ */
+public record DurableClass(
+        Class<?> type,
+        String name,
+        List<String> formerNames,
+        String store,
+        int every,
+        long intervalNanos,
+        int keep,
+        Recover recover,
+        OnDivergence onDivergence,
+        Set<String> classes,
+        boolean reflects,
+        boolean logsEffects,
+        JournaledMethods methods,
+        Map<String, MethodHandle> outboxes,
+        @Nullable MethodHandle key) {
+
+    /** The constant by which the weaver says so. */
+    private static final String REFLECTS = "reknit$reflects";
+
+    private static final String EFFECTS = "reknit$effects";
+
+    /**
+     * Reads them.
+     *
+     * @param lookup the class and its rights
+     * @param classes separated by commas
+     * @throws IllegalStateException if they are not allowed
+     */
+    public static DurableClass of(MethodHandles.Lookup lookup, String classes) {
+        Class<?> type = lookup.lookupClass();
+        Checkpointed said = type.getAnnotation(Checkpointed.class);
+        if (said == null) {
+            throw new IllegalStateException(type.getName() + " is not annotated with @Checkpointed");
+        }
+        check(type, "every", said.every(), 0);
+        check(type, "interval", said.interval(), Checkpointed.AUTO);
+        check(type, "keep", said.keep(), 1);
+        FormerNames former = type.getAnnotation(FormerNames.class);
+        Map<String, MethodHandle> outboxes = outboxes(lookup);
+        JournaledMethods methods = JournaledMethods.of(lookup);
+        return new DurableClass(
+                type,
+                said.name().isEmpty() ? type.getName() : said.name(),
+                former == null ? List.of() : List.of(former.value()),
+                said.store(),
+                said.every(),
+                said.interval() == Checkpointed.AUTO
+                        ? Checkpointed.AUTO
+                        : nanos(said.intervalUnit().getDuration(), said.interval()),
+                said.keep(),
+                said.recover(),
+                said.onDivergence(),
+                names(type, classes),
+                hasMarker(type, REFLECTS),
+                hasMarker(type, EFFECTS),
+                outboxes.isEmpty() ? methods : Delivered.addTo(methods),
+                outboxes,
+                key(lookup));
+    }
+
+    /** Its own is among them: it stands in each checkpoint. */
+    private static Set<String> names(Class<?> type, String classes) {
+        Set<String> names = new HashSet<>(List.of(classes.split(",")));
+        names.remove("");
+        names.add(type.getName());
+        return Set.copyOf(names);
+    }
+
+    private static boolean hasMarker(Class<?> type, String name) {
+        return Stream.of(type.getDeclaredFields())
+                .anyMatch(each -> each.getName().equals(name));
+    }
+
+    private static long nanos(Duration unit, long count) {
+        try {
+            return unit.multipliedBy(count).toNanos();
+        } catch (ArithmeticException ages) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private static void check(Class<?> type, String attribute, long value, long least) {
+        if (value < least) {
+            throw new IllegalStateException("@Checkpointed on " + type.getName() + ": " + attribute + " = " + value
+                    + "; allowed: " + least + " or more");
+        }
+    }
+
+    private static @Nullable MethodHandle key(MethodHandles.Lookup lookup) {
+        Field field = keyField(lookup.lookupClass());
+        return field == null ? null : reader(field, lookup);
+    }
+
+    private static @Nullable Field keyField(Class<?> type) {
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (field.isAnnotationPresent(Key.class)) {
+                    return field;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static Map<String, MethodHandle> outboxes(MethodHandles.Lookup lookup) {
+        Map<String, MethodHandle> found = new LinkedHashMap<>();
+        for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (field.getType() != Outbox.class) {
+                    continue;
+                }
+                if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers())) {
+                    throw new IllegalStateException(
+                            field + " is an outbox; allowed: a final field that the constructor sets,"
+                                    + " so that there is a handler when the object comes back");
+                }
+                if (found.put(field.getName(), getter(field, lookup)) != null) {
+                    throw new IllegalStateException(field
+                            + " is an outbox, and a subclass has one of that name; give one of" + " them another name");
+                }
+            }
+        }
+        return found;
+    }
+
+    /** The outbox in a field of an object; if the field was renamed, the only one there is. */
+    public Outbox<?> outbox(Object object, String field) {
+        MethodHandle getter = outboxes.get(field);
+        if (getter == null && outboxes.size() == 1) {
+            getter = outboxes.values().iterator().next();
+        }
+        if (getter == null) {
+            throw new IllegalStateException("there is no outbox " + field + " in " + type.getName()
+                    + " any more, and there are " + outboxes.keySet() + "; give the field its old name");
+        }
+        try {
+            return (Outbox<?>) getter.invoke(object);
+        } catch (Throwable impossible) {
+            throw new IllegalStateException(
+                    "the outbox " + field + " of " + type.getName() + " cannot be read", impossible);
+        }
+    }
+
+    /** The type of the key; null if objects of a class have none. */
+    static @Nullable Class<?> keyType(Class<?> type) {
+        Field field = keyField(type);
+        return field == null ? null : field.getType();
+    }
+
+    private static MethodHandle reader(Field field, MethodHandles.Lookup lookup) {
+        if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers()) || !isKey(field)) {
+            throw new IllegalStateException("@Key on " + field + "; allowed: a final field of type String, UUID, of an"
+                    + " enum, or a whole number");
+        }
+        return getter(field, lookup);
+    }
+
+    private static MethodHandle getter(Field field, MethodHandles.Lookup lookup) {
+        try {
+            return MethodHandles.privateLookupIn(field.getDeclaringClass(), lookup)
+                    .unreflectGetter(field);
+        } catch (IllegalAccessException closed) {
+            throw new IllegalStateException(field + " cannot be read by " + lookup, closed);
+        }
+    }
+
+    private static boolean isKey(Field field) {
+        Class<?> type = field.getType();
+        return type == String.class
+                || type == UUID.class
+                || type.isEnum()
+                || (type.isPrimitive() && type != boolean.class && type != float.class && type != double.class)
+                || type == Long.class
+                || type == Integer.class
+                || type == Short.class
+                || type == Byte.class
+                || type == Character.class;
+    }
+
+    /**
+     * What an object is known by.
+     *
+     * @throws IllegalStateException if its key is null
+     */
+    Identity identityOf(Object object) {
+        Identity identity = identityIfAny(object);
+        if (identity == null) {
+            throw new IllegalStateException("the @Key of a new " + type.getName()
+                    + " is null; allowed: what tells it from" + " the others in the store");
+        }
+        return identity;
+    }
+
+    /** The same; null if its key is. */
+    @Nullable
+    Identity identityIfAny(Object object) {
+        if (key == null) {
+            return new Identity(name, null);
+        }
+        Object value;
+        try {
+            value = key.invoke(object);
+        } catch (Throwable impossible) {
+            throw new IllegalStateException("the @Key of " + type.getName() + " cannot be read", impossible);
+        }
+        return value == null ? null : new Identity(name, text(value));
+    }
+
+    /** A key as the store has it. */
+    public String text(Object value) {
+        return checked(value instanceof Enum<?> constant ? constant.name() : value.toString());
+    }
+
+    /** In the store it is UTF-8, where half a character would become another one. */
+    private String checked(String text) {
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalStateException(
+                    "the @Key of a new " + type.getName() + " has half a character (an unpaired surrogate): " + text
+                            + "; allowed: text that can be written as UTF-8");
+        }
+        return text;
+    }
+}

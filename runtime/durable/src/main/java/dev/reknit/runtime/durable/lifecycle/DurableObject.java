@@ -1,0 +1,800 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Delivery;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.DurableParts;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
+import dev.reknit.runtime.durable.checkpoint.Hold;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.checkpoint.Triggers;
+import dev.reknit.runtime.durable.commands.CommandJournal;
+import dev.reknit.runtime.durable.commit.EarlyReads;
+import dev.reknit.runtime.durable.commit.RedoJournal;
+import dev.reknit.runtime.durable.commit.ReferredObjects;
+import dev.reknit.runtime.durable.commit.TakenBackParts;
+import dev.reknit.runtime.durable.replica.ReplicaSet;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.WrittenHash;
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.journal.ObjectLog;
+import dev.reknit.runtime.state.Answer;
+import dev.reknit.runtime.state.ChangedObjects;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Tracked;
+import dev.reknit.runtime.state.UndoLog;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One durable object, from its construction on, and the root of all that the runtime knows about it. The object
+ * refers to this through its lock; this refers to the object weakly.
+ *
+ * <p>Its {@link State} only moves forward:
+ *
+ * <pre>
+ * WAITING --recover--&gt; READY --release, delete, close--&gt; CLOSED
+ *    +-----------------------&gt; FAILED ----------------------^
+ * </pre>
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>Journaled and atomic calls commit, and checkpoints are taken, only while it is {@code READY}. So a state that was
+ *       not recovered never replaces the saved one.
+ *   <li>A store has at most one {@code READY} object with an identity; see {@link Claims}.
+ *   <li>Its records are appended with its lock held, and awaited after the outermost call has released that.
+ *   <li>While it has changes that the store lacks, the {@link Hold} or the {@link Triggers} keep the object reachable.
+ *   <li>Older checkpoints are pruned only for one that was taken while it was {@linkplain #isSettled settled}.
+ * </ul>
+ *
+ * <p>Guarded by the object's lock, unless stated otherwise.
+ */
+public final class DurableObject implements JournalOwner {
+    /** What is said of {@link State#WAITING}. */
+    public static final String NOT_RECOVERED =
+            "its saved state was not recovered yet. Call Checkpoints.recover with it first";
+
+    /** What is said of {@link State#FAILED}. */
+    public static final String FAILED =
+            "its saved state could not be recovered, and is not to be written over. Mend what kept it from that,"
+                    + " and construct the object again";
+
+    private static final long LONGEST_LOOK_MILLIS = 100;
+
+    /** So many records of the log are read again in no time. */
+    private static final long FAR_BEHIND = 1_000;
+
+    /** Of an object with replicas, the one that has this place now. */
+    private volatile WeakReference<Object> object;
+
+    private final InstanceLock lock;
+    private final DurableClass type;
+    private final Identity identity;
+    private final DurableStore store;
+    private final Journal journal;
+
+    private CallJournal calls;
+
+    private final StateTypes types;
+    private final Triggers triggers;
+    private final Measures measures;
+    private final EarlyReads earlyReads;
+    private final Hold hold = new Hold(this);
+    private final TakenBackParts takenBackParts = new TakenBackParts(this);
+    private final ReferredObjects referred = new ReferredObjects(this);
+    private final ObjectOrigin origin;
+
+    private volatile UnsavedState unsaved;
+
+    /** Null unless it is the place of the primary among replicas. */
+    private @Nullable ReplicaSet replicas;
+
+    /** The checkpoint that the next one may build on; null if it has to be a full one. */
+    private @Nullable StoredCheckpoint base;
+
+    /** The oldest checkpoint when the log was last pruned for it. For the thread that writes checkpoints. */
+    private @Nullable StoredCheckpoint prunedFor;
+
+    /** The checkpoint that was asked for last. */
+    private volatile @Nullable CompletableFuture<?> requested;
+
+    /** The names that its state was saved under before it had this one. */
+    private List<String> past = List.of();
+
+    /** Whether a call has changed anything since it was recovered. */
+    private boolean used;
+
+    /** Why it is closed. */
+    private volatile String ending = "";
+
+    /** How many calls have ended within calls on other objects that go on. */
+    private final AtomicInteger unsettled = new AtomicInteger();
+
+    /** Whether one of those calls has no {@code Compensation}. */
+    private boolean uncompensated;
+
+    private volatile State state = State.WAITING;
+
+    /** Where it stands between construction and the end of the program. */
+    public enum State {
+        /** Its saved state was not asked for yet. */
+        WAITING,
+        /** It is as it was saved, and what changes from now on is saved. */
+        READY,
+        /** Its saved state could not be recovered; nothing is saved, so that what there is stays. */
+        FAILED,
+        /** It was released, or its store was closed. */
+        CLOSED
+    }
+
+    /**
+     * Creates what belongs to an object that was just constructed.
+     *
+     * @param made whether a container made its class
+     */
+    DurableObject(Object object, DurableClass type, Identity identity, DurableStore store, boolean made) {
+        this(object, type, identity, store, made, null);
+    }
+
+    private DurableObject(
+            Object object,
+            DurableClass type,
+            Identity identity,
+            DurableStore store,
+            boolean made,
+            @Nullable StateTypes known) {
+        this.origin = new ObjectOrigin(this, made);
+        this.object = new WeakReference<>(object);
+        this.lock = InstanceLock.of(object);
+        this.type = type;
+        this.identity = identity;
+        this.store = store;
+        this.measures = new Measures(store.meters());
+        this.earlyReads = new EarlyReads(this, store.store());
+        this.journal = new Journal(store.store(), store.index(), identity.name(), identity.key(), type.methods());
+        this.types = known != null
+                ? known
+                : StateTypes.of(type.type().getClassLoader(), type.classes(), new References(this));
+        this.triggers = new Triggers(this, store.environment());
+        this.unsaved = new UnsavedState(this);
+        this.calls = known == null && type.logsEffects() ? new RedoJournal(this) : new CommandJournal(this);
+    }
+
+    /** That of an object; null if it is not durable. */
+    public static @Nullable DurableObject of(Object object) {
+        return InstanceLock.of(object).listener() instanceof DurableObject durable && durable.isOf(object)
+                ? durable
+                : null;
+    }
+
+    /**
+     * Is told of what calls change from now on.
+     *
+     * @param names that its state was saved under before it had this one
+     */
+    void listen(List<String> names) {
+        lock.listener(this);
+        lock.refuse(null); // A superclass may not have known of this one.
+        past = names;
+    }
+
+    /** Leaves the object as it was constructed, until its saved state is asked for. */
+    void waitForRecovery() {
+        journal.close(NOT_RECOVERED);
+    }
+
+    /**
+     * Gives the object its saved state, and has journaled calls be written from then on.
+     *
+     * @throws dev.reknit.StateRecoveryException if that cannot be done; nothing of the object is saved then, until it is constructed anew
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be read; the same
+     */
+    public void recover(Object self) {
+        lock.lock();
+        try {
+            if (state != State.WAITING) {
+                return;
+            }
+            boolean comesBack = store.hasAnythingOf(this);
+            Recovery recovery = new Recovery(this, self);
+            UndoLog.apart(() -> {
+                recovery.run();
+                if (comesBack) {
+                    Settling.recovered(self);
+                }
+            });
+            boolean unused = unsaved.unmarked().read(() -> {
+                unsaved.recovered(self);
+                return true;
+            });
+            boolean acts = !store.store().isStandby();
+            if (acts) {
+                store.noteFormerNames(this, past);
+            }
+            if (acts && calls instanceof RedoJournal redo && recovery.hasReplayed()) {
+                redo.supersedeCommands();
+            }
+            moveTo(State.READY);
+            if (state == State.READY) {
+                journal.open();
+            }
+            if (acts) {
+                type.outboxes().keySet().forEach(each -> type.outbox(self, each).open(this, self, each));
+            }
+            if (replicas != null) {
+                replicas.recovered(comesBack);
+            }
+        } catch (Throwable failure) {
+            moveTo(State.FAILED);
+            journal.close("its saved state could not be recovered: " + failure.getMessage());
+            throw failure;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void committed(UndoLog log, int from, boolean settled) {
+        if (!settled) {
+            uncompensated = hasUncompensatedChanges() || !log.isCommitted();
+            unsettled.incrementAndGet();
+        }
+        if (calls.callEnded(log, from, settled)) {
+            earlyReads.changed();
+            if (unsaved.isOnlyHere()) {
+                measures.changed();
+            } else {
+                measures.logged();
+            }
+            if (state == State.READY) {
+                used = true;
+                pullTriggers(true);
+            } else if (state == State.CLOSED && unsaved.isOnlyHere()) {
+                store.tellLate(this);
+            }
+        }
+    }
+
+    @Override
+    public void committedWithin(UndoLog log, int from, boolean settled) {
+        if (calls instanceof CommandJournal commands) {
+            commands.innerCallEnded(log, from, settled);
+        } else {
+            changedSoFar(to -> log.changedSince(from, to)); // It threw, and skipOn keeps its changes.
+        }
+    }
+
+    @Override
+    public void changedSoFar(Consumer<ChangedObjects> changes) {
+        unsaved.calls().readSoFar(changes);
+    }
+
+    @Override
+    public void beginsAwaited() {
+        earlyReads.beginsAwaited();
+    }
+
+    @Override
+    public void willAwait(long position) {
+        earlyReads.willAwait(position);
+    }
+
+    @Override
+    public void leaving(Answer answer, @Nullable Site site) {
+        earlyReads.leaving(answer, site);
+    }
+
+    public EarlyReads earlyReads() {
+        return earlyReads;
+    }
+
+    // ---- replicas
+
+    /** Is the place of the primary of some replicas. Called before others know the object. */
+    public void lead(ReplicaSet all) {
+        replicas = all;
+        calls = new CommandJournal(this);
+    }
+
+    /** Null if the object has none. */
+    public @Nullable ReplicaSet replicas() {
+        return replicas;
+    }
+
+    /** Creates the place of a standby, which can be recovered as this object is, but has no claim to the identity and never writes. */
+    public DurableObject standby(Object replica, String whyClosed) {
+        DurableObject standby = new DurableObject(replica, type, identity, store, false, types);
+        standby.listen(past);
+        standby.journal.close(whyClosed);
+        return standby;
+    }
+
+    /** Has the objects of two places change them. Locks and journals stay with the places; this thread holds both locks. */
+    public void exchange(DurableObject other) {
+        WeakReference<Object> ownObject = object;
+        UnsavedState ownState = unsaved;
+        take(other.object, other.unsaved);
+        other.take(ownObject, ownState);
+    }
+
+    private void take(WeakReference<Object> replica, UnsavedState itsState) {
+        object = replica;
+        unsaved = itsState;
+        itsState.passTo(this);
+        commands().replaced();
+        ((Tracked) Objects.requireNonNull(replica.get())).reknit$lock(lock);
+    }
+
+    /** Forgets what is known of the state of a standby, which is about to get another. */
+    public void forgetState() {
+        keeper().retire();
+        unsaved = new UnsavedState(this);
+    }
+
+    /** What the program knows as the object: the front of replicas, or else {@link #object}. */
+    public @Nullable Object front() {
+        return replicas == null ? object() : replicas.front();
+    }
+
+    // ---- atomic units
+
+    /**
+     * An atomic unit has changed it.
+     *
+     * @throws IllegalStateException if it is not saved
+     */
+    public void checkSaved(AtomicUnit unit) {
+        if (state != State.READY) {
+            String why = state == State.WAITING ? NOT_RECOVERED : state == State.FAILED ? FAILED : ending;
+            throw new IllegalStateException(
+                    unit + " was taken back: it has changed " + this + ", which is not saved: " + why);
+        }
+    }
+
+    /** The unit is in the log. */
+    public void changedByUnit() {
+        measures.changed();
+        used = true;
+        pullTriggers(true);
+    }
+
+    /** Closes the object and rejects all changes, since its state in memory may not be the saved one. */
+    public void doubt(String why) {
+        fence(why);
+        end(why);
+    }
+
+    /** Something was written outside of calls. Called by any thread. */
+    public void changedOutside() {
+        measures.changed();
+        if (state == State.READY) {
+            pullTriggers(false);
+        } else if (state == State.CLOSED) {
+            store.tellLate(this);
+        }
+    }
+
+    /** Compares what was handed out, as the next journaled call would; false if calls leave no time for that. */
+    public boolean lookAtHandedOut() {
+        return betweenCalls(() -> {
+            if (state == State.READY) {
+                unsaved.lookAtHandedOutLater();
+            }
+            return true;
+        });
+    }
+
+    /** Does something with the lock; false if calls leave no time for that. */
+    public boolean betweenCalls(BooleanSupplier look) {
+        try {
+            if (!lock.tryLock(LONGEST_LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException kept) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        try {
+            return unsaved.unmarked().read(look);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Looks once more at what a checkpoint has, a little at a time, so that no call waits long. Ends where one takes long itself; the next checkpoint goes on. */
+    public void lookAgain() {
+        while (betweenCalls(() -> state == State.READY && unsaved.lookAgain())) {}
+    }
+
+    @Override
+    public void beforeCall(UndoLog log, int from) {
+        commands().beforeCall(log, from);
+    }
+
+    @Override
+    public void handedOut(Object result) {
+        unsaved.unmarked().returned(result);
+    }
+
+    /** A journaled call goes by its entry, which says the same when it is made again. */
+    @Override
+    public boolean restoresArguments() {
+        return unsaved.unmarked().mayBeAny() && !JournalOwner.isInCommand();
+    }
+
+    @Override
+    public boolean mayHave(Object part) {
+        return unsaved.unmarked().mayBePart(part);
+    }
+
+    @Override
+    public DurableParts parts() {
+        return unsaved.calls().parts();
+    }
+
+    @Override
+    public boolean isChanged(UndoLog log, int from) {
+        return !WrittenObjects.since(log, from).isEmpty();
+    }
+
+    @Override
+    public WrittenHash writtenHash() {
+        return unsaved.table().writtenHash();
+    }
+
+    @Override
+    public boolean isChangedOutside() {
+        return unsaved.isOnlyHere();
+    }
+
+    @Override
+    public Keeper keeper() {
+        return unsaved.table().keeper();
+    }
+
+    @Override
+    public long numberOf(Object argument, UndoLog log) {
+        return commands().numberOf(argument, log);
+    }
+
+    /** No thread may be there for the timer, nor memory; the call that has changed something has ended well. */
+    private void pullTriggers(boolean byCall) {
+        try {
+            if (unsaved.isOnlyHere()) {
+                hold.changed();
+                if (store.isEnding()) {
+                    triggers.ending();
+                }
+            }
+            if (byCall) {
+                triggers.changed();
+            } else {
+                triggers.changedOutside();
+            }
+        } catch (Throwable failure) {
+            store.failed(this, failure);
+        }
+    }
+
+    @Override
+    public void settled() {
+        unsettled.decrementAndGet();
+    }
+
+    /** Whether nothing that was changed can be taken back any more by a call around that on another object. */
+    public boolean isSettled() {
+        return unsettled.get() == 0;
+    }
+
+    /** Returns whether such a call may roll back changes without naming the restored parts. */
+    public boolean hasUncompensatedChanges() {
+        return uncompensated && !isSettled();
+    }
+
+    @Override
+    public void takenBack() {
+        unsaved.takenBack();
+        measures.changed();
+    }
+
+    public TakenBackParts takenBackParts() {
+        return takenBackParts;
+    }
+
+    /**
+     * Has a checkpoint written, by a thread of the store.
+     *
+     * @param needed whether to write one even if nothing was changed since the last
+     */
+    public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean needed) {
+        Object self = object.get();
+        if (self == null || !needed && !used && store.store().isStandby()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<@Nullable Void> written = store.writer().submit(this, () -> {
+            new CheckpointTask(this, self, reason, needed).run();
+            Reference.reachabilityFence(self);
+        });
+        requested = written;
+        return written;
+    }
+
+    /** Whether another thread is still to write a checkpoint, and refers to the object until then. */
+    public boolean isRequested() {
+        CompletableFuture<?> last = requested;
+        return last != null && !last.isDone() && !store.writer().isThisThread();
+    }
+
+    /**
+     * Saves the object and gives up its identity. From then on its changes are taken back, and its journaled calls refused.
+     *
+     * @throws RuntimeException what keeps it from being saved; it is as it was then
+     */
+    public void release(Object self) {
+        String why = identity + " was released; construct another object, which goes on from what this one was";
+        List<Delivery<?>> deliveries = Delivery.of(this);
+        deliveries.forEach(Delivery::await);
+        fence(why);
+        try {
+            if (state == State.READY
+                    && (hold.isHolding()
+                            || unsaved.mayHaveChanged()
+                            || isFarBehind()
+                            || isRequested()
+                            || unsaved.reflected().findsAny(true))) {
+                Checkpoints.join(request(CheckpointReason.RELEASED, false));
+            }
+        } catch (Throwable unsaved) {
+            fence(null);
+            throw unsaved;
+        }
+        end(why);
+        store.claims().leave(this);
+        deliveries.forEach(Delivery::tellLeft);
+        Reference.reachabilityFence(self);
+    }
+
+    /** Is about to be deleted for good: nothing changes it any more. Waits for a call that goes on. */
+    void delete() {
+        String why = identity + " was deleted; construct another object, which begins anew";
+        fence(why);
+        end(why);
+    }
+
+    /** Whether the next object with its identity would have to read much of the log. */
+    private boolean isFarBehind() {
+        StoredCheckpoint newest = base;
+        return journal.last() - (newest == null ? 0 : newest.position()) > FAR_BEHIND && measures.changes() > 0;
+    }
+
+    private void fence(@Nullable String why) {
+        lock.refuse(why);
+        if (why != null) {
+            journal.close(why);
+        } else if (state == State.READY) {
+            journal.open();
+        } else {
+            journal.close(NOT_RECOVERED);
+        }
+    }
+
+    public ReferredObjects referred() {
+        return referred;
+    }
+
+    public ObjectOrigin origin() {
+        return origin;
+    }
+
+    /** Returns whether a call has changed the object, or a journaled one has returned. */
+    boolean isUsed() {
+        return used || calls.count() > 0;
+    }
+
+    @Override
+    public void saveReferred() {
+        referred.save(true);
+    }
+
+    @Override
+    public void forgetReferred() {
+        referred.forget();
+    }
+
+    /** Whether its store may have nothing of it, though it is no stand-in for one that the program is still to construct. May be asked by any thread. */
+    public boolean isOnlyConstructed() {
+        return unsaved.baseline().isConstructed() && !origin.isProvisional() && saves();
+    }
+
+    /** Writes to the log what its constructor has made, unless that was done; false if a call on it goes on, or may be taken back. */
+    public boolean saveConstructed() {
+        return !isOnlyConstructed()
+                || (!lock.isHeldByCurrentThread()
+                        && betweenCalls(() -> {
+                            if (isSettled() && isOnlyConstructed()) {
+                                unsaved.logConstructed(calls::flush);
+                            }
+                            return isSettled();
+                        }));
+    }
+
+    @Override
+    public @Nullable String key() {
+        return identity.key();
+    }
+
+    @Override
+    public @Nullable String whyNotMade() {
+        return References.constructor(type.type()) == null ? References.WHY : null;
+    }
+
+    /** The store is closed. */
+    public void close() {
+        end("its store was closed");
+        journal.close("store " + store + " was closed");
+    }
+
+    /** Closes the object; {@code why} is a clause for messages. */
+    void end(String why) {
+        ending = why;
+        moveTo(State.CLOSED);
+        triggers.stop();
+        hold.end();
+        unsaved.reflected().end();
+        journal.close(why);
+    }
+
+    /** A store may be closed while the object is recovered, so a late transition is ignored. */
+    private synchronized void moveTo(State next) {
+        if (next.compareTo(state) > 0) {
+            state = next;
+        }
+    }
+
+    /** Whether its changes are saved: it has its state, and is no standby. */
+    public boolean saves() {
+        return state == State.READY
+                && !store.store().isStandby()
+                && store.claims().alive(identity) == this;
+    }
+
+    /** Why it is closed, as a clause. */
+    public String ending() {
+        return ending;
+    }
+
+    @Override
+    public boolean isOf(Object other) {
+        boolean is = object.get() == other || (replicas != null && replicas.front() == other);
+        if (!is) {
+            Durables.of(store.environment())
+                    .tellNotDurable(
+                            other.getClass(),
+                            "has an object that is a copy of " + identity
+                                    + ", made without a constructor as spies are; use the object itself, or construct"
+                                    + " another");
+        }
+        return is;
+    }
+
+    @Override
+    public Journal journal() {
+        return journal;
+    }
+
+    public ObjectLog log() {
+        return journal.log();
+    }
+
+    public CallJournal calls() {
+        return calls;
+    }
+
+    /** For the callbacks that only a call receives which is logged as a command. */
+    private CommandJournal commands() {
+        return (CommandJournal) calls;
+    }
+
+    @Override
+    public @Nullable RedoJournal effects() {
+        return calls instanceof RedoJournal redo ? redo : null;
+    }
+
+    public InstanceLock lock() {
+        return lock;
+    }
+
+    public DurableClass type() {
+        return type;
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    public DurableStore store() {
+        return store;
+    }
+
+    public StateTypes types() {
+        return types;
+    }
+
+    public Measures measures() {
+        return measures;
+    }
+
+    public Triggers triggers() {
+        return triggers;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    public Hold hold() {
+        return hold;
+    }
+
+    /** Whether nobody refers to the object any more, as far as the garbage collector has looked. */
+    public boolean isGone() {
+        return object.refersTo(null);
+    }
+
+    /** The object; null if nobody else refers to it any more. */
+    public @Nullable Object object() {
+        return object.get();
+    }
+
+    public boolean isAutomatic() {
+        return type.intervalNanos() == Checkpointed.AUTO;
+    }
+
+    public UnsavedState unsaved() {
+        return unsaved;
+    }
+
+    public @Nullable StoredCheckpoint base() {
+        return base;
+    }
+
+    @Nullable
+    StoredCheckpoint prunedFor() {
+        return prunedFor;
+    }
+
+    void prunedFor(@Nullable StoredCheckpoint oldest) {
+        prunedFor = oldest;
+    }
+
+    /** What the next checkpoint may build on. */
+    public void buildOn(@Nullable StoredCheckpoint generation) {
+        base = generation;
+        if (generation != null && generation.header().isFull()) {
+            unsaved.volume().stateBytes(generation.snapshot().bytes());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return identity.toString();
+    }
+}

@@ -1,0 +1,498 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Durability;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.BackupSchedule;
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.ReflectedWrites;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.checkpoint.CheckpointWriter;
+import dev.reknit.runtime.durable.checkpoint.Hold;
+import dev.reknit.runtime.durable.checkpoint.MissingCheckpoint;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.commit.SharedUnits;
+import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.metrics.StoreMeters;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFailedException;
+import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.view.StoreView;
+import dev.reknit.runtime.view.Viewed;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store, and the durable objects that live in it. Safe for use by several threads.
+ */
+public final class DurableStore implements Viewed {
+    private static final int LAST_ROUNDS = 3;
+    private static final long BEAN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final String name;
+    private final Store store;
+    private final Environment environment;
+    private final LogIndex index = new LogIndex();
+    private final CheckpointIndex checkpointIndex = new CheckpointIndex();
+    private final CheckpointDirectory directory = new CheckpointDirectory(index);
+    private final FormerNameResolver resolver = new FormerNameResolver(checkpointIndex, index, directory);
+    private final SharedUnits units;
+    private final FailureHistory failureHistory;
+    private final LoggedLifetimes lifetimes;
+    private final StoreMeters meters;
+    private final Claims claims = new Claims(resolver);
+    private final UnclaimedNames unclaimed = new UnclaimedNames(this);
+
+    /** What refers to changed objects, and is referred to here. */
+    private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
+
+    private final CheckpointWriter writer;
+    private final AtomicInteger users = new AtomicInteger();
+    private final AtomicBoolean toldOfEnd = new AtomicBoolean();
+    private final Set<Object> subjects = ConcurrentHashMap.newKeySet();
+    private final Map<Class<?>, String> reflected = new ConcurrentHashMap<>();
+
+    /** How long it took to look who is in it. */
+    private long tookNanos;
+
+    private volatile @Nullable BackupSchedule backups;
+    /** A store that is opened while the JVM exits has no hook that would save its objects later. */
+    private volatile boolean ending = ExitHook.isExiting();
+
+    private volatile boolean ofOneObject;
+    private volatile boolean closed;
+
+    private DurableStore(String name, Store store, Environment environment) {
+        this.name = name;
+        this.store = store;
+        this.environment = environment;
+        this.units = new SharedUnits(name, store, index);
+        this.failureHistory = new FailureHistory(environment.clock());
+        this.lifetimes = new LoggedLifetimes(store, environment);
+        this.meters = new StoreMeters(
+                environment.metrics(),
+                name,
+                () -> !closed && !store.isStandby() && store.failure() != null ? 1 : 0,
+                () -> closed ? 0 : durables().size(),
+                () -> closed
+                        ? 0
+                        : durables().stream()
+                                .mapToLong(each -> each.measures().changes())
+                                .sum());
+        this.writer = new CheckpointWriter(name);
+    }
+
+    /**
+     * Takes up a store: looks who is in it.
+     *
+     * @throws StoreException if it cannot be read
+     */
+    public static DurableStore open(String name, Store store, Environment environment) {
+        DurableStore opened = new DurableStore(name, store, environment);
+        opened.look();
+        environment.states().replaceNamed(name, DurableStore.class, opened);
+        return opened;
+    }
+
+    /** Has it backed up as it is configured. */
+    void scheduleBackups(@Nullable ClassLoader loader) {
+        backups = BackupSchedule.of(name, this, loader);
+    }
+
+    /** How it is backed up; null if that is not configured. */
+    public @Nullable BackupSchedule backups() {
+        return backups;
+    }
+
+    /** What is counted and measured of all its objects. */
+    StoreMeters meters() {
+        return meters;
+    }
+
+    /** Tells that it was opened, and shows it to JMX, a second later, so that it costs no start-up of a program that ends at once. */
+    void show() {
+        lifetimes.begin();
+        if (environment.wants(StoreEvent.Opened.class)) {
+            environment.publish(new StoreEvent.Opened(
+                    name, store.toString(), checkpointIndex.objects(), index.entries(), tookNanos));
+        }
+        if (environment == Environment.system()) {
+            var unused = environment.scheduler().schedule(BEAN_NANOS, () -> StoreBean.register(this));
+        }
+    }
+
+    @Override
+    public List<StoreView> views(String called, Clock clock) {
+        return List.of(new StoreBean(this).view(name));
+    }
+
+    private void look() {
+        long start = environment.clock().nanoTime();
+        Set<Long> damaged = new HashSet<>();
+        for (Snapshot each : store.snapshots()) {
+            if (!look(each)) {
+                damaged.add(each.number());
+            }
+        }
+        store.read(store.first(), (position, type, data) -> {
+            failureHistory.read(position, type, data.duplicate());
+            index.read(position, type, data.duplicate());
+            lifetimes.read(position, type, data.duplicate());
+            directory.read(position, type, data);
+        });
+        Deletion deletion = new Deletion(this);
+        directory.unfinished().forEach(each -> deletion.goOn(each.identity(), each.numbers(), each.position()));
+        MissingCheckpoint.in(directory, checkpointIndex, damaged).forEach(this::tell);
+        if (!store.isStandby()) {
+            directory.complete(store, checkpointIndex);
+            failureHistory.begin(store);
+            finish(deletion);
+        }
+        tookNanos = environment.clock().nanoTime() - start;
+    }
+
+    /** One that was begun in a run before. If it fails, the objects are gone all the same, and the next opening tries again. */
+    private void finish(Deletion deletion) {
+        try {
+            deletion.end();
+        } catch (StoreException failure) {
+            environment.publish(StoreCode.STORE_PURGE_FAILED.at(store, name, failure));
+        }
+    }
+
+    /**
+     * Deletes objects for good, and waits for that.
+     *
+     * @throws StoreException if it cannot be done; if it was begun, the objects are gone, and the next opening goes on with it
+     */
+    void delete(Collection<Identity> identities) {
+        List<String> unreadable = store.unreadable();
+        if (!unreadable.isEmpty()) {
+            throw new StoreException(
+                    "Nothing was deleted: in " + store + " are " + String.join(", ", unreadable)
+                            + ", and nobody can tell whether they have something of it. Delete them, or move them away",
+                    null);
+        }
+        List<DurableObject> alive = claims.keep(identities);
+        CompletableFuture<@Nullable Void> deleted;
+        try {
+            alive.forEach(DurableObject::delete);
+            deleted = submit(() -> {
+                Deletion deletion = new Deletion(this);
+                try {
+                    deletion.begin(identities);
+                } finally {
+                    claims.free(identities); // Not before, even if this thread waits no longer.
+                }
+                deletion.end();
+            });
+        } catch (Throwable notBegun) {
+            claims.free(identities);
+            throw notBegun;
+        }
+        Checkpoints.join(deleted);
+    }
+
+    private void tell(MissingCheckpoint missing) {
+        StoreCorruptException why = new StoreCorruptException(store.toString(), missing.flaw());
+        environment.publish(new CheckpointEvent.Damaged(name, missing.newest(), missing.number(), why));
+    }
+
+    private boolean look(Snapshot snapshot) {
+        try {
+            store.readHead(snapshot, (number, type, data) -> {
+                CheckpointHeader header = CheckpointHeader.read(data);
+                checkpointIndex.add(new StoredCheckpoint(snapshot, header));
+                failureHistory.take(header, snapshot.position());
+            });
+            return true;
+        } catch (StoreCorruptException damaged) {
+            environment.publish(new CheckpointEvent.Damaged(name, snapshot.number(), snapshot.number(), damaged));
+            return false;
+        }
+    }
+
+    /** An object has the state that it goes on from. What is written of it later comes behind the word of it. */
+    void noteFormerNames(DurableObject durable, List<String> past) {
+        CheckpointDirectory.Entry entry = directory.find(durable.identity());
+        if (entry == null ? !past.isEmpty() : !entry.formerNames().containsAll(past)) {
+            CheckpointDirectory.Entry before = resolver.entry(durable.identity());
+            long number = before == null ? durable.log().number() : before.number();
+            long unused =
+                    directory.enter(store, durable.identity(), new CheckpointDirectory.Entry(number, past, List.of()));
+        }
+    }
+
+    /** Whether there is any saved state of an object. */
+    public boolean hasAnythingOf(DurableObject durable) {
+        Identity identity = durable.identity();
+        return !checkpointIndex.of(identity).isEmpty()
+                || index.numberOf(identity.name(), identity.key()) != 0
+                || resolver.entry(identity) != null;
+    }
+
+    /** Has something done by the thread that writes checkpoints. */
+    public CompletableFuture<@Nullable Void> submit(Runnable task) {
+        return writer.submit(task);
+    }
+
+    CheckpointWriter writer() {
+        return writer;
+    }
+
+    /** Takes up a checkpoint that was written. */
+    public void written(StoredCheckpoint generation) {
+        checkpointIndex.add(generation);
+    }
+
+    /**
+     * Has the log say which checkpoints an object has.
+     *
+     * @param number of the object in the log, as the newest has it
+     * @return the position of the record that does, which may not be safe yet
+     */
+    public long enter(DurableObject durable, long number) {
+        return directory.enter(store, durable.identity(), number, checkpointIndex.of(durable.identity()));
+    }
+
+    /** Gives up what the checkpoints of an object make needless. The log needs no look while the oldest of them is the same. */
+    public void prune(DurableObject durable) {
+        for (StoredCheckpoint each :
+                checkpointIndex.dropBeyond(durable.identity(), durable.type().keep())) {
+            store.deleteSnapshot(each.snapshot());
+        }
+        StoredCheckpoint oldest = checkpointIndex.oldest(durable.identity());
+        if (oldest != durable.prunedFor()) {
+            pruneLog(durable, oldest);
+            durable.prunedFor(oldest);
+        }
+    }
+
+    private void pruneLog(DurableObject durable, @Nullable StoredCheckpoint oldest) {
+        if (oldest != null) {
+            durable.log().forgetBefore(oldest.position());
+        }
+        long needed = checkpointIndex.neededFrom(index, settled());
+        units.carry(needed, Durables.of(environment)::known);
+        lifetimes.carry(needed);
+        store.prune(directory.carriedBefore(store, needed));
+    }
+
+    /** The end of what the index has all of. What is safe is asked first: whoever appended that has said before that it would. */
+    private long settled() {
+        long end = store.durable() + 1;
+        for (DurableObject each : claims.all()) {
+            long from = each.log().unsettledFrom();
+            end = from == 0 ? end : Math.min(end, from);
+        }
+        return end;
+    }
+
+    /** A checkpoint could not be written. That the store has ended is told once. */
+    public void failed(DurableObject durable, Throwable failure) {
+        if (store.failure() == null || !toldOfEnd.getAndSet(true)) {
+            environment.publish(new CheckpointEvent.Failed(durable.toString(), name, failure));
+        }
+    }
+
+    /** The program ends: writes checkpoints of what was changed. Objects stay as they are, for calls may go on until the process is gone. */
+    synchronized void end() {
+        if (!closed) {
+            ending = true;
+            saveChanged();
+            try {
+                endRun(Durability.SYNC); // Makes safe what comes before, too.
+            } catch (StoreFailedException told) {
+                return;
+            }
+            BackupSchedule schedule = backups;
+            if (schedule != null) {
+                schedule.end();
+            }
+        }
+    }
+
+    /** Whether the program ends, so that whatever is changed has to be saved at once. */
+    boolean isEnding() {
+        return ending;
+    }
+
+    /** Writes checkpoints of what was changed, and lets go of the store, which is about to be closed. */
+    public synchronized void close() {
+        closed = true;
+        environment.states().removeNamed(name, DurableStore.class, this);
+        saveChanged();
+        durables().forEach(DurableObject::close);
+        writer.shutdown();
+        endRun(Durability.ASYNC);
+        BackupSchedule schedule = backups;
+        if (schedule != null) {
+            schedule.close();
+        }
+    }
+
+    private void saveChanged() {
+        List<DurableObject> changed = durables();
+        for (int round = 0; round < LAST_ROUNDS && !changed.isEmpty(); round++) {
+            changed = save(changed);
+        }
+    }
+
+    private void endRun(Durability durability) {
+        if (store.failure() == null) {
+            lifetimes.end();
+            failureHistory.end(store, durability);
+        }
+    }
+
+    /** Writes checkpoints of what was changed; gives those that were changed again meanwhile, by threads that do not know of the end. */
+    private static List<DurableObject> save(List<DurableObject> objects) {
+        Map<DurableObject, CompletableFuture<Boolean>> last = new LinkedHashMap<>();
+        for (DurableObject each : objects) {
+            if (each.state() == DurableObject.State.READY) {
+                last.put(
+                        each,
+                        each.request(CheckpointReason.SHUTDOWN, false).handle((done, failure) -> failure == null));
+            }
+        }
+        List<DurableObject> again = new ArrayList<>();
+        last.forEach((each, written) -> {
+            if (written.join() && each.measures().changes() > 0) {
+                again.add(each);
+            }
+        });
+        return again;
+    }
+
+    /** An object was changed after the last checkpoints. The first is told. */
+    void tellLate(DurableObject durable) {
+        if (isFirst("late changes")) {
+            report(StoreCode.CHANGE_AFTER_CLOSE, durable, durable.ending());
+        }
+    }
+
+    /** Whether a subject comes up for the first time, so that it is worth a notice. */
+    public boolean isFirst(Object subject) {
+        return subjects.add(subject);
+    }
+
+    /** The durable classes in whose states {@link ReflectedWrites} were found, each with the name of the first class that was written to. */
+    public Map<Class<?>, String> reflected() {
+        return reflected;
+    }
+
+    /** Publishes an event about this store, with one value for each field of the code. */
+    public void report(StoreCode code, @Nullable Object... values) {
+        environment.publish(code.at(store, values));
+    }
+
+    /** Keeps the store from being closed because nobody uses it. */
+    DurableStore enter() {
+        users.incrementAndGet();
+        return this;
+    }
+
+    /** Undoes {@link #enter}. */
+    void leave() {
+        users.decrementAndGet();
+    }
+
+    /** Whether nobody refers to an object of it, or is about to have one. */
+    boolean isUnused() {
+        return users.get() == 0 && durables().stream().allMatch(DurableObject::isGone);
+    }
+
+    /** Those whose objects are alive. */
+    public List<DurableObject> durables() {
+        return claims.all();
+    }
+
+    /** All objects that have a saved state. */
+    public Set<Identity> identities() {
+        Set<Identity> found = new HashSet<>(checkpointIndex.owners());
+        found.addAll(directory.all().keySet());
+        index.names((name, key) -> found.add(new Identity(name, key)));
+        return found;
+    }
+
+    public Claims claims() {
+        return claims;
+    }
+
+    public Set<Hold> holds() {
+        return holds;
+    }
+
+    UnclaimedNames unclaimed() {
+        return unclaimed;
+    }
+
+    public Store store() {
+        return store;
+    }
+
+    public Environment environment() {
+        return environment;
+    }
+
+    public LogIndex index() {
+        return index;
+    }
+
+    public CheckpointIndex checkpointIndex() {
+        return checkpointIndex;
+    }
+
+    /** Says whether it has one object only, since several processes share the place where it is. */
+    void isOfOneObject(boolean is) {
+        ofOneObject = is;
+    }
+
+    /** Whether it has one object only, which another process may take over. */
+    public boolean isOfOneObject() {
+        return ofOneObject;
+    }
+
+    /** The atomic units that other stores take part in. */
+    SharedUnits units() {
+        return units;
+    }
+
+    public FailureHistory failureHistory() {
+        return failureHistory;
+    }
+
+    CheckpointDirectory directory() {
+        return directory;
+    }
+
+    FormerNameResolver resolver() {
+        return resolver;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

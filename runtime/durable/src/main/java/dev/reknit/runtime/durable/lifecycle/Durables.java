@@ -1,0 +1,396 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Recover;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.commands.ReplayHazards;
+import dev.reknit.runtime.durable.replica.DurableTransfer;
+import dev.reknit.runtime.durable.replica.ReplicaSet;
+import dev.reknit.runtime.durable.replica.ReplicatedObject;
+import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.redundancy.StateTransfer;
+import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.ReplicatedStore;
+import dev.reknit.runtime.store.SharedStore;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.Stores;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** The durable objects of an environment, by their stores. Safe for use by several threads. */
+public final class Durables {
+    private final Environment environment;
+    private final ReplayHazards hazards;
+    private final Map<String, DurableStore> stores = new HashMap<>();
+
+    /** Those of shared stores, of which each has a store of its own. */
+    private final SharedObjects shared = new SharedObjects();
+
+    private boolean closesWithStores;
+
+    private final ClassValue<AtomicBoolean> told = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean();
+        }
+    };
+
+    private Durables(Environment environment) {
+        this.environment = environment;
+        hazards = new ReplayHazards(environment);
+    }
+
+    public static Durables of(Environment environment) {
+        return environment.part(Durables.class, Durables::new);
+    }
+
+    /**
+     * An object was constructed: it becomes what its store knows of it, and what is done to it from now on is saved.
+     *
+     * @throws IllegalStateException if another object has its identity
+     */
+    public void constructed(Object self, DurableClass type) {
+        ReplicatedStore replicated = replicated(type);
+        hazards.check(type.type(), replicated != null);
+        if (replicated != null) {
+            Identity identity = type.identityOf(self);
+            replicated.before(SharedObjects.member(identity), before -> recoverFrom(before, self, type, identity));
+            ReplicatedObject.construct(self, type, identity, replicated, environment);
+            return;
+        }
+        constructed(self, type, null);
+    }
+
+    /** The same for an object with replicas. */
+    public void constructed(ReplicaSet replicas, DurableClass type) {
+        if (replicated(type) != null) {
+            throw new IllegalStateException(type.type().getName() + " is @Redundant, and its store " + type.store()
+                    + " keeps a replica on each machine already; take @Redundant off the class");
+        }
+        hazards.check(type.type(), false);
+        constructed(replicas.primary().self(), type, replicas);
+    }
+
+    private void constructed(Object self, DurableClass type, @Nullable ReplicaSet replicas) {
+        Identity other = begin(self, type, type.identityOf(self), false, replicas);
+        if (other != null) {
+            throw new IllegalStateException("There is an object " + other + " in store " + type.store()
+                    + " already. Only one may be alive: keep it and use it, or give the new one another @Key. If nobody uses it"
+                    + " any more, the garbage collector has not taken it yet; call Checkpoints.release with an object when you are"
+                    + " done with it");
+        }
+        DurableObject durable = DurableObject.of(self);
+        if (durable != null) {
+            durable.origin().takePlace();
+            UndoLog log = UndoLog.current();
+            HeldLocks unit = log == null ? null : log.unit();
+            if (log != null && unit != null) {
+                durable.origin().constructedIn(log, unit, self);
+            }
+        }
+    }
+
+    /**
+     * The same for an object of a subclass that a container made, which may be the very thing or stand for another: it takes no place that is
+     * taken, and {@linkplain ObjectOrigin#givesWay gives way} for as long as it was not used.
+     */
+    public void constructedByContainer(Object self, DurableClass type) {
+        Identity identity = type.identityIfAny(self);
+        if (identity == null) {
+            tellNotDurable(self.getClass(), "is made by a container, and its @Key is null; let it pass the key on");
+        } else if (replicated(type) != null) {
+            tellNotDurable(
+                    self.getClass(),
+                    "is made by a container, and its objects would be on several machines; construct the object itself, and"
+                            + " give that to the container");
+        } else if (begin(self, type, identity, true, null) != null) {
+            tellNotDurable(
+                    self.getClass(),
+                    "is made by a container, and there is another object " + identity
+                            + " already. If this one is to be durable, and does not pass its calls on to that, give it another"
+                            + " @Key");
+        }
+    }
+
+    /**
+     * The way of each durable object: its store is found, it gets its identity there, the state that was saved, and an open journal.
+     *
+     * @param made whether a container made its class
+     * @return the identity of the object that keeps this one from being durable; null if it is
+     */
+    private @Nullable Identity begin(
+            Object self, DurableClass type, Identity identity, boolean made, @Nullable ReplicaSet replicas) {
+        DurableStore store = enter(type, identity);
+        try {
+            return begin(self, type, identity, made, replicas, store);
+        } finally {
+            store.leave();
+            if (store.isOfOneObject()) {
+                letGo(type, identity); // Unless it is alive now.
+                SharedObjects.whenGone(self, () -> letGo(type, identity));
+            }
+        }
+    }
+
+    private @Nullable Identity begin(
+            Object self,
+            DurableClass type,
+            Identity identity,
+            boolean made,
+            @Nullable ReplicaSet replicas,
+            DurableStore store) {
+        DurableObject durable = new DurableObject(self, type, identity, store, made);
+        Identity other = store.claims().claim(durable);
+        if (other != null) {
+            return other;
+        }
+        durable.lock().lock();
+        try {
+            store.writer().awaitClosedObjects();
+            durable.listen(store.resolver().begin(identity, type.formerNames()));
+            store.unclaimed().claim(type, identity);
+            if (replicas != null) {
+                replicas.begin(durable);
+            }
+            if (type.recover() == Recover.AUTO || !store.hasAnythingOf(durable)) {
+                NestedRecoveries.recover(durable, self);
+            } else {
+                durable.waitForRecovery();
+            }
+            return null;
+        } catch (Throwable failure) {
+            store.claims().leave(durable);
+            throw failure;
+        } finally {
+            durable.lock().unlock();
+        }
+    }
+
+    /** The store of an object, which stays open until it is left: that of its class, or where several processes share that, one of its own. */
+    private DurableStore enter(DurableClass type, Identity identity) {
+        SharedStore all = shared(type);
+        if (all == null) {
+            return store(type.store(), type.type().getClassLoader()).enter();
+        }
+        String own = SharedObjects.store(type.store(), identity);
+        synchronized (shared.lock(own)) {
+            DurableStore known = known(own);
+            return (known != null ? known : open(all, type, identity, own)).enter();
+        }
+    }
+
+    /** Null if the store of a class belongs to one process. */
+    private @Nullable SharedStore shared(DurableClass type) {
+        return allStores().shared(type.store(), type.type().getClassLoader());
+    }
+
+    /** Gives an object the state that it has in a store which is not its own any more, if there is any. */
+    private void recoverFrom(Store before, Object self, DurableClass type, Identity identity) {
+        DurableStore store = DurableStore.open(type.store() + " before", before, environment);
+        try {
+            DurableObject durable = new DurableObject(self, type, identity, store, false);
+            List<String> past = store.resolver().begin(identity, type.formerNames());
+            if (store.hasAnythingOf(durable)) {
+                durable.listen(past);
+                durable.recover(self);
+                durable.close();
+                durable.unsaved().table().keeper().retire();
+            }
+        } finally {
+            store.close();
+        }
+    }
+
+    /** Null if one process at a time has the objects of a class. */
+    private @Nullable ReplicatedStore replicated(DurableClass type) {
+        return allStores().replicated(type.store(), type.type().getClassLoader());
+    }
+
+    private DurableStore open(SharedStore all, DurableClass type, Identity identity, String own) {
+        ClassLoader loader = type.type().getClassLoader();
+        Store store = all.open(SharedObjects.member(identity), type.formerNames());
+        DurableStore opened = null;
+        try {
+            opened = DurableStore.open(own, Stores.of(environment).add(type.store(), own, store, loader), environment);
+            opened.isOfOneObject(true);
+            opened.units().settle(other -> store(other, loader));
+            synchronized (this) {
+                stores.put(own, opened);
+            }
+            return opened;
+        } finally {
+            if (opened == null) {
+                Stores.of(environment).close(own);
+                store.close();
+            }
+        }
+    }
+
+    /** If several processes share the store of an object, and nobody uses the object here, the next one may have it. */
+    public void letGo(DurableClass type, Identity identity) {
+        String own = SharedObjects.store(type.store(), identity);
+        synchronized (shared.lock(own)) {
+            DurableStore store = known(own);
+            if (store != null && store.isUnused()) {
+                synchronized (this) {
+                    stores.remove(own);
+                }
+                store.close();
+                Stores.of(environment).close(own);
+            }
+        }
+    }
+
+    /** A store that durable objects use; null if none does. */
+    public synchronized @Nullable DurableStore known(String name) {
+        return stores.get(name);
+    }
+
+    /** Tells, once for each class, that an object is not durable though a superclass says so. */
+    public void tellNotDurable(Class<?> type, String reason) {
+        if (!told.get(type).getAndSet(true)) {
+            environment.publish(new CheckpointEvent.Impossible(type, reason));
+        }
+    }
+
+    private synchronized Stores allStores() {
+        Stores all = Stores.of(environment);
+        if (!closesWithStores) {
+            closesWithStores = true;
+            StateTransfer unused = environment.part(StateTransfer.class, any -> new DurableTransfer());
+            all.beforeClosing(this::close);
+            all.atEnd(() -> stores().forEach(DurableStore::end));
+        }
+        return all;
+    }
+
+    private synchronized DurableStore store(String name, @Nullable ClassLoader loader) {
+        Store store = allStores().named(name, loader);
+        DurableStore known = stores.get(name);
+        if (known == null || known.store() != store) {
+            known = DurableStore.open(name, store, environment);
+            known.show();
+            stores.put(name, known);
+            settle(name, known, loader);
+        }
+        return known;
+    }
+
+    /** A store that is asked may have to ask this one, so this is known by then. */
+    private void settle(String name, DurableStore opened, @Nullable ClassLoader loader) {
+        if (opened.store().isStandby()) {
+            return; // Asking what became of a unit would decide it, while the first place is at it.
+        }
+        try {
+            opened.units().settle(other -> store(other, loader));
+            opened.scheduleBackups(loader);
+        } catch (Throwable failure) {
+            stores.remove(name);
+            throw failure;
+        }
+    }
+
+    /** The keys of the objects of a class that its store has something of. */
+    public SortedSet<String> keys(DurableClass type) {
+        Set<String> names = new HashSet<>(type.formerNames());
+        names.add(type.name());
+        SortedSet<String> keys = new TreeSet<>();
+        for (Identity each : identities(type)) {
+            if (each.key() != null && names.contains(each.name())) {
+                keys.add(each.key());
+            }
+        }
+        return keys;
+    }
+
+    private Set<Identity> identities(DurableClass type) {
+        ReplicatedStore replicated = replicated(type);
+        if (replicated != null) {
+            Set<Identity> all = new HashSet<>();
+            replicated.objects().forEach(each -> all.add(new Identity(each.name(), each.key())));
+            return all;
+        }
+        SharedStore all = shared(type);
+        return all == null
+                ? store(type.store(), type.type().getClassLoader()).identities()
+                : SharedObjects.identities(all);
+    }
+
+    /**
+     * Deletes objects of a class for good.
+     *
+     * @param keys null for the one of a class without any
+     */
+    public void delete(DurableClass type, List<@Nullable String> keys) {
+        if (replicated(type) != null) {
+            throw new IllegalStateException(
+                    type.name()
+                            + " is on several machines, where objects cannot be deleted yet; let a @Journaled method empty the object");
+        }
+        List<Identity> identities = new ArrayList<>();
+        for (String key : keys) {
+            Identity own = new Identity(type.name(), key);
+            identities.add(own);
+            type.formerNames().forEach(each -> identities.add(own.named(each)));
+        }
+        SharedStore all = shared(type);
+        if (all == null) {
+            store(type.store(), type.type().getClassLoader()).delete(identities);
+        } else {
+            identities.forEach(each -> delete(all, type, each));
+        }
+    }
+
+    private void delete(SharedStore all, DurableClass type, Identity identity) {
+        DurableStore store = known(SharedObjects.store(type.store(), identity));
+        if (store != null) {
+            for (DurableObject each : store.durables()) {
+                each.delete();
+                store.claims().leave(each);
+            }
+        }
+        letGo(type, identity);
+        all.delete(SharedObjects.member(identity));
+    }
+
+    /** The one that is alive; null if there is none. */
+    @Nullable
+    DurableObject find(String store, Identity identity) {
+        DurableStore known;
+        synchronized (this) {
+            known = stores.getOrDefault(store, stores.get(SharedObjects.store(store, identity)));
+        }
+        return known == null ? null : known.claims().alive(identity);
+    }
+
+    /** Those that are alive. */
+    public List<DurableObject> all() {
+        List<DurableObject> all = new ArrayList<>();
+        for (DurableStore each : stores()) {
+            all.addAll(each.durables());
+        }
+        return all;
+    }
+
+    private synchronized List<DurableStore> stores() {
+        return new ArrayList<>(stores.values());
+    }
+
+    private void close() {
+        List<DurableStore> closing;
+        synchronized (this) {
+            closing = new ArrayList<>(stores.values());
+            stores.clear();
+        }
+        closing.forEach(DurableStore::close);
+    }
+}

@@ -1,0 +1,141 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Durability;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.reliability.LifetimeHistory;
+import dev.reknit.runtime.reliability.Lifetimes;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the totals of {@link Lifetimes} in the log of a store, so that they outlast the process. Subjects with new failures or repairs
+ * are written within a minute; all are written each hour, at the end, and before the log is cut off behind them. Safe for use by several threads.
+ */
+final class LoggedLifetimes implements RecordReader {
+    private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
+    private static final long HOUR = TimeUnit.HOURS.toNanos(1);
+    private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int MOST_SUBJECTS = 1_000;
+
+    /** Where other records have the number of their object. */
+    private static final long NO_OBJECT = -1;
+
+    private final Store store;
+    private final Environment environment;
+    private final LifetimeHistory history;
+    private final Map<String, Written> written = new HashMap<>();
+    private volatile boolean keeps;
+
+    private record Written(Lifetimes totals, long position) {}
+
+    LoggedLifetimes(Store store, Environment environment) {
+        this.store = store;
+        this.environment = environment;
+        this.history = LifetimeHistory.of(environment);
+    }
+
+    @Override
+    public synchronized void read(long position, int type, ByteBuffer data) {
+        if (type != RecordType.LIFETIMES || data.getLong() != NO_OBJECT) {
+            return;
+        }
+        long run = data.getLong();
+        Lifeline.Tally seen = new Lifeline.Tally(
+                data.getLong(), data.getLong() * MILLISECOND, data.getLong(), data.getLong() * MILLISECOND);
+        Lifetimes totals = Lifetimes.of(StandardCharsets.UTF_8.decode(data).toString(), seen, 0, 0);
+        written.put(totals.subject(), new Written(totals, position));
+        if (run != history.run()) {
+            history.take(totals);
+        }
+    }
+
+    /** Writes from now on. Only the program's own environment has a timer for it: a test would find that left behind. */
+    void begin() {
+        keeps = true;
+        if (environment == Environment.system()) {
+            schedule(new WeakReference<>(this), environment);
+        }
+    }
+
+    private static void schedule(WeakReference<LoggedLifetimes> reference, Environment environment) {
+        var unused = environment.scheduler().schedule(MINUTE, () -> {
+            LoggedLifetimes logged = reference.get();
+            if (logged != null && logged.keeps) {
+                schedule(reference, environment);
+                logged.write(HOUR);
+            }
+        });
+    }
+
+    /** Writes what is new for the last time. */
+    void end() {
+        write(MILLISECOND);
+        keeps = false;
+    }
+
+    /** Writes the subjects that have changed, or were watched for some more time. */
+    private void write(long moreNanos) {
+        if (!keeps) {
+            return;
+        }
+        List<Lifetimes> totals = history.totals(); // Without the lock: pools ask the program for their instances.
+        synchronized (this) {
+            List<Lifetimes> kept = totals.subList(0, Math.min(totals.size(), MOST_SUBJECTS));
+            totals.subList(kept.size(), totals.size()).forEach(each -> written.remove(each.subject()));
+            try {
+                kept.stream().filter(each -> isDue(each, moreNanos)).forEach(this::append);
+            } catch (StoreException told) {
+                keeps = false;
+            }
+        }
+    }
+
+    private boolean isDue(Lifetimes now, long moreNanos) {
+        Written last = written.get(now.subject());
+        Lifetimes then = last == null ? Lifetimes.of(now.subject(), Lifeline.Tally.NONE, 0, 0) : last.totals;
+        return now.failures() != then.failures()
+                || now.repairs() != then.repairs()
+                || now.upNanos() + now.downNanos() - then.upNanos() - then.downNanos() >= moreNanos;
+    }
+
+    /**
+     * The log is about to be cut off before a position: writes again what would be lost.
+     *
+     * @throws StoreException if that cannot be written
+     */
+    synchronized void carry(long needed) {
+        long last = 0;
+        for (Written each : List.copyOf(written.values())) {
+            if (each.position < needed) {
+                last = append(each.totals);
+            }
+        }
+        if (last != 0) {
+            store.awaitDurable(last);
+        }
+    }
+
+    private long append(Lifetimes totals) {
+        long position = store.append(
+                RecordType.LIFETIMES,
+                to -> {
+                    to.putLong(NO_OBJECT).putLong(history.run());
+                    to.putLong(totals.failures()).putLong(totals.upNanos() / MILLISECOND);
+                    to.putLong(totals.repairs()).putLong(totals.downNanos() / MILLISECOND);
+                    to.put(totals.subject().getBytes(StandardCharsets.UTF_8));
+                },
+                Durability.ASYNC);
+        written.put(totals.subject(), new Written(totals, position));
+        return position;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the stack flat where the recovery of one object constructs another that it refers to, and so on along a chain: beyond some depth, an object gets its
+ * state only when the constructors around it have returned. One for each thread that is at it.
+ */
+final class NestedRecoveries {
+    private static final int DEEPEST = 32;
+    private static final ThreadLocal<@Nullable NestedRecoveries> THREADS = new ThreadLocal<>();
+
+    private final Deque<Runnable> postponed = new ArrayDeque<>();
+    private int depth = 1;
+
+    private NestedRecoveries() {}
+
+    /** Constructs an object that another refers to. */
+    static Object within(Supplier<Object> construction) {
+        NestedRecoveries around = THREADS.get();
+        if (around != null) {
+            around.depth++;
+            try {
+                return construction.get();
+            } finally {
+                around.depth--;
+            }
+        }
+        NestedRecoveries outermost = new NestedRecoveries();
+        THREADS.set(outermost);
+        try {
+            Object made = construction.get();
+            for (Runnable next = outermost.postponed.poll(); next != null; next = outermost.postponed.poll()) {
+                next.run();
+            }
+            return made;
+        } finally {
+            THREADS.remove();
+        }
+    }
+
+    /** Recovers an object that was just constructed, now or later. */
+    static void recover(DurableObject durable, Object self) {
+        NestedRecoveries around = THREADS.get();
+        if (around == null || around.depth <= DEEPEST) {
+            durable.recover(self);
+        } else {
+            durable.waitForRecovery();
+            around.postponed.add(() -> durable.recover(self));
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Who has constructed a durable object. One that a container or a recovery has constructed is provisional: it passes its
+ * identity to an object of the application's, unless it was used. One that an atomic unit has constructed commits or
+ * rolls back with that unit.
+ */
+public final class ObjectOrigin {
+    private final DurableObject durable;
+    private final boolean byContainer;
+    private boolean inUnit;
+
+    /** Whether it was constructed because a recovered object refers to it. */
+    private volatile boolean forAnother;
+
+    /** Whether it has a state that was saved with another object, and no checkpoint of its own. */
+    private volatile boolean tookOver;
+
+    /** The objects that referred to it when they were recovered. */
+    private final Set<DurableObject> referring = ConcurrentHashMap.newKeySet();
+
+    ObjectOrigin(DurableObject durable, boolean byContainer) {
+        this.durable = durable;
+        this.byContainer = byContainer;
+    }
+
+    boolean isProvisional() {
+        return byContainer || forAnother;
+    }
+
+    /** Closes the object in favour of a newer one with its identity, if that loses nothing; returns whether it did. */
+    boolean givesWay(DurableObject to) {
+        // Does not wait for the lock, whose holder may be waiting for the store.
+        if (!isProvisional() || to.origin().byContainer || !durable.lock().tryLock()) {
+            return false;
+        }
+        try {
+            if (durable.isUsed() || tookOver) {
+                return false;
+            }
+            to.origin().referring.addAll(referring);
+            durable.end((byContainer ? "a container made its class" : "it was made for those that refer to it")
+                    + ", and another object that was constructed since is " + durable + " now. Make calls on that");
+            return true;
+        } finally {
+            durable.lock().unlock();
+        }
+    }
+
+    /** Redirects the references to the object that gave way to this one. */
+    void takePlace() {
+        referring.forEach(References::renew);
+    }
+
+    void madeForAnother() {
+        forAnother = true;
+    }
+
+    /** Notes that the object got a state which an earlier release saved with another object. */
+    void tookOver() {
+        tookOver = true;
+        durable.measures().changed();
+    }
+
+    void referredToBy(DurableObject other) {
+        if (other != durable) {
+            referring.add(other);
+        }
+    }
+
+    /** Returns whether a unit has constructed the object, and nothing of it is saved yet. */
+    public boolean isNewInUnit() {
+        return inUnit && durable.isOnlyConstructed();
+    }
+
+    /** Has a new object saved with the unit that constructed it. */
+    void constructedIn(UndoLog log, HeldLocks unit, Object self) {
+        if (durable.isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
+            inUnit = true;
+            atomic.lock(self, atomic.site());
+        }
+        ConstructedUndo.note(log, durable);
+    }
+
+    /** Frees the identity after that unit has failed, so that a retry can construct the object again. */
+    void constructedInVain() {
+        durable.doubt(durable + " was constructed by an atomic method that failed; construct it again");
+        durable.store().claims().leave(durable);
+    }
+}

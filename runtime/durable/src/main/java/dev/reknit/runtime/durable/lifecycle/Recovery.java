@@ -1,0 +1,352 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.OnDivergence;
+import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.ReplayException;
+import dev.reknit.runtime.journal.ReplayListener;
+import dev.reknit.runtime.journal.ReplayResult;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.Stores;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives an object the state that its store has: the newest checkpoint that is whole, then the calls after it. Changes nothing in the
+ * store, but for marks of calls that the user gives up, so it can be stopped and begun again at any point.
+ */
+public final class Recovery implements ReplayListener {
+    private static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final DurableObject durable;
+    private final Object self;
+    private final DurableStore store;
+    private final Environment environment;
+    private long lastTold;
+
+    /** The last record of the log whose effect is in the state that the object has got, and the hash of what the calls up to there did. */
+    private long position;
+
+    /** Whether the object has got the state of a checkpoint, which may be one in the log. */
+    private boolean isFilled;
+
+    private long hash;
+
+    /** Finds an object of that state by its number. */
+    private LongFunction<@Nullable Object> objects = number -> null;
+
+    private long entries;
+    private boolean replayed;
+
+    /** How many calls were recovered from redo records. */
+    private long redone;
+
+    /** The file that the object has got its state from; null if none. */
+    private @Nullable StoredCheckpoint loaded;
+
+    public Recovery(DurableObject durable, Object self) {
+        this.durable = durable;
+        this.self = self;
+        this.store = durable.store();
+        this.environment = store.environment();
+    }
+
+    /**
+     * Recovers it.
+     *
+     * @throws StateRecoveryException if that cannot be done
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
+     */
+    void run() {
+        long start = environment.clock().nanoTime();
+
+        try {
+            ReplayResult result = loadAndReplay();
+            replayed = result.entries() > 0;
+            if (!isFilled && result.entries() == 0) {
+                durable.unsaved().baseline().constructed();
+            }
+            tell(loaded, result, environment.clock().nanoTime() - start);
+        } catch (ReplayException | StateReadException e) {
+            throw new StateRecoveryException(
+                    durable + " in store " + store + " cannot be recovered: " + e.getMessage(), e);
+        }
+    }
+
+    /** A replay creates objects without decoding them, so their classes are checked afterwards. */
+    private ReplayResult loadAndReplay() {
+        try {
+            load();
+            ReplayResult result = replay();
+            if (result.entries() > 0) {
+                durable.types().checkWoven(self, null);
+            }
+            return result;
+        } catch (ReplayException | StateReadException | StateRecoveryException | LinkageError failure) {
+            durable.types().checkWoven(self, failure);
+            throw failure;
+        }
+    }
+
+    /** The first half: gives the object the newest checkpoint. */
+    public void load() {
+        loaded = checkpoint();
+    }
+
+    /** The second half: runs the calls that the object has not had. May be repeated if the journal was cut since. */
+    public ReplayResult replay() {
+        lastTold = environment.clock().nanoTime();
+        LoggedObject logged = logged(loaded);
+        entries = logged == null ? 0 : logged.entries();
+        long known = loaded == null ? 0 : loaded.header().number();
+        ReplayResult result = durable.journal()
+                .resume(self, logged == null ? known : logged.number(), position, hash, durable.types(), objects, this);
+        position = Math.max(position, durable.log().last());
+        hash = durable.journal().hash();
+        return result;
+    }
+
+    /** Whether the store has nothing but calls beyond what the object has got. */
+    public boolean lacksOnlyCalls() {
+        List<StoredCheckpoint> newestFirst = store.checkpointIndex().of(durable.identity());
+        LoggedObject logged = logged(loaded);
+        return Objects.equals(loaded, newestFirst.isEmpty() ? null : newestFirst.get(0))
+                && (logged == null || (logged.lastCheckpoint() <= position && logged.isTrueAt(position)));
+    }
+
+    /** What the log has of the object. Earlier versions gave it another number there if all that was of it had been cut off when it was recovered. */
+    private @Nullable LoggedObject logged(@Nullable StoredCheckpoint from) {
+        LoggedObject same =
+                from == null ? null : store.index().find(from.header().number());
+        return same != null
+                ? same
+                : store.index()
+                        .find(store.index()
+                                .numberOf(
+                                        durable.identity().name(),
+                                        durable.identity().key()));
+    }
+
+    /** The checkpoint that the object has got the state of; null if there is none. */
+    private @Nullable StoredCheckpoint checkpoint() {
+        List<StoredCheckpoint> newestFirst = store.checkpointIndex().of(durable.identity());
+        LoggedObject logged = newestFirst.isEmpty() ? logged(null) : logged(newestFirst.get(0));
+        for (StoredCheckpoint each : newestFirst) {
+            if ((logged == null || logged.isTrueAt(each.position())) && fill(each)) {
+                return each;
+            }
+        }
+        if (!hasAll(logged, newestFirst)) {
+            throw new StateRecoveryException(
+                    durable + " in store " + store + " cannot be recovered: none of its checkpoints is there and can be"
+                            + " read (" + newestFirst.size() + " were found), and the log does not reach back to its"
+                            + " beginning. Look with \"reknit verify\"; put copies of the files that are damaged or missing"
+                            + " in their places, or have the object begin anew with \"reknit repair\"",
+                    null);
+        }
+        if (logged != null) {
+            LoggedCheckpoints newer =
+                    new LoggedCheckpoints(logged, durable.types(), new GraphDecoding(durable.types()), 0);
+            newer.read(store.index(), store.store());
+            checkNoGap(newer);
+            if (newer.isAny()) {
+                fill(newer, null);
+            }
+        }
+        return null;
+    }
+
+    /** Whether the log has the object from its beginning on; also if there is nothing of it, and never was. */
+    private boolean hasAll(@Nullable LoggedObject logged, List<StoredCheckpoint> checkpoints) {
+        CheckpointDirectory.Entry entry = store.resolver().entry(durable.identity());
+        if (logged == null) {
+            return entry == null && checkpoints.isEmpty();
+        }
+        return logged.isWhole() && (entry == null || entry.number() == logged.number());
+    }
+
+    private boolean fill(StoredCheckpoint generation) {
+        GraphDecoding decoding = new GraphDecoding(durable.types());
+        List<StoredCheckpoint> chain = store.checkpointIndex().chain(generation);
+        if (chain == null) {
+            return false;
+        }
+        for (StoredCheckpoint each : chain) {
+            try {
+                read(each, decoding);
+            } catch (StoreCorruptException damaged) {
+                environment.publish(new CheckpointEvent.Damaged(
+                        store.toString(),
+                        generation.snapshot().number(),
+                        each.snapshot().number(),
+                        damaged));
+                return false;
+            }
+        }
+        LoggedCheckpoints newer =
+                new LoggedCheckpoints(logged(generation), durable.types(), decoding, generation.position());
+        newer.read(store.index(), store.store());
+        checkNoGap(newer);
+        durable.unsaved().volume().stateBytes(chain.get(0).snapshot().bytes());
+        fill(newer, generation);
+        return true;
+    }
+
+    private void checkNoGap(LoggedCheckpoints newer) {
+        if (newer.gap() != 0 && !isGivenUp(newer.gap())) {
+            throw new StateReadException(
+                    "the commit at position " + newer.gap() + " builds on a checkpoint that is damaged or missing."
+                            + " Find the file with \"reknit verify\", and restore it from a backup. To continue from the older state and"
+                            + " lose the later changes, start with reknit.store.<name>.giveUp = " + newer.gap());
+        }
+    }
+
+    /** Returns whether commands were replayed. */
+    boolean hasReplayed() {
+        return replayed;
+    }
+
+    private void fill(LoggedCheckpoints newest, @Nullable StoredCheckpoint file) {
+        GraphDecoding decoding = newest.decoding();
+        decoding.fill(
+                self,
+                file == null || newest.isAny() ? newest.root() : file.header().root());
+        objects = decoding::find;
+        tellCollapsed(decoding.collapsed());
+        tellUnknown(decoding.unknownFields());
+        tellFinal(decoding.differingFinalFields());
+        position = newest.position();
+        isFilled = true;
+        hash = file == null || newest.isAny() ? newest.hash() : file.header().hash();
+        redone = newest.calls();
+        durable.unsaved().volume().add(newest.calls(), newest.bytes());
+        if (decoding.know(durable.unsaved().table())
+                && newest.gap() == 0
+                && (file == null || !file.isUnderFormerName())) {
+            if (durable.effects() != null) {
+                decoding.resumeEdits(durable.unsaved().table());
+            }
+            durable.buildOn(file);
+            durable.unsaved().begin(position, newest.isAny());
+        }
+    }
+
+    private void tellCollapsed(Set<String> kinds) {
+        if (kinds.isEmpty()) {
+            return;
+        }
+        if (durable.type().onDivergence() == OnDivergence.REFUSE) {
+            throw new StateReadException(
+                    "keys of a " + String.join(", ", kinds)
+                            + " that were saved apart are equal now, or are not found, so that entries are missing: equals or the comparator"
+                            + " is another, or a key was changed while it was in there. "
+                            + "Tell them apart as before, or take the loss with @Checkpointed(onDivergence = OnDivergence.TELL)");
+        }
+        store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, durable, String.join(", ", kinds));
+    }
+
+    private void tellFinal(List<String> fields) {
+        if (!fields.isEmpty() && store.isFirst(fields)) {
+            store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, durable, String.join(", ", fields));
+        }
+    }
+
+    private void tellUnknown(List<String> fields) {
+        if (!fields.isEmpty()) {
+            environment.publish(
+                    new RecoveryEvent.UnknownFields(durable.toString(), store.toString(), String.join(", ", fields)));
+        }
+    }
+
+    private void read(StoredCheckpoint generation, GraphDecoding into) {
+        store.store().readSnapshot(generation.snapshot(), (number, type, data) -> {
+            if (number > 1) {
+                byte[] bytes = new byte[data.remaining()];
+                data.get(bytes);
+                into.record(type, bytes);
+            }
+        });
+    }
+
+    private void tell(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
+        boolean any = isFilled || result.entries() > 0;
+        if (any) {
+            durable.store().meters().recovered(nanos);
+        }
+        if (any && environment.wants(RecoveryEvent.Done.class)) {
+            environment.publish(new RecoveryEvent.Done(
+                    durable.toString(),
+                    store.toString(),
+                    from == null ? 0 : from.snapshot().number(),
+                    redone + result.entries(),
+                    result.diverged(),
+                    nanos));
+        }
+    }
+
+    @Override
+    public void progress(long done) {
+        if ((done & 0xFFF) != 0) {
+            return;
+        }
+        long now = environment.clock().nanoTime();
+        if (now - lastTold >= TELL_EVERY_NANOS) {
+            lastTold = now;
+            environment.publish(new RecoveryEvent.GoesOn(durable.toString(), store.toString(), done, entries));
+        }
+    }
+
+    @Override
+    public void diverged(long position, String method) {
+        environment.publish(new RecoveryEvent.Diverged(durable.toString(), store.toString(), position, method));
+        if (durable.type().onDivergence() == OnDivergence.REFUSE) {
+            throw new StateRecoveryException(
+                    durable + " in store " + store + " is not recovered, since " + method + ", at position " + position
+                            + " of the log, did something else than at first, or something that is not in the log changed the"
+                            + " object behind it. Nothing in the store was changed. See that what the method reads besides its"
+                            + " arguments and the object's state is as it was, and start again. If the classes were changed, start"
+                            + " the former version once and end it in good order. Or take what it does now, with"
+                            + " @Checkpointed(onDivergence = OnDivergence.TELL)",
+                    null);
+        }
+    }
+
+    @Override
+    public void uncompared(long position, String method) {
+        tellUncompared(durable, position, method);
+    }
+
+    /** Once for all objects of a store. */
+    public static void tellUncompared(DurableObject durable, long position, String method) {
+        DurableStore store = durable.store();
+        if (store.isFirst("uncompared calls of " + method)) {
+            store.environment()
+                    .publish(new RecoveryEvent.Uncompared(durable.toString(), store.toString(), position, method));
+        }
+    }
+
+    @Override
+    public boolean isGivenUp(long position) {
+        return Stores.of(environment)
+                .givenUp(durable.type().store(), durable.type().type().getClassLoader())
+                .contains(position);
+    }
+
+    @Override
+    public void givenUp(long position, String method, Throwable failure) {
+        environment.publish(new RecoveryEvent.GaveUp(durable.toString(), store.toString(), position, method, failure));
+    }
+}

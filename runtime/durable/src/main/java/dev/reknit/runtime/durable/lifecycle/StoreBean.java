@@ -1,0 +1,193 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.durable.BackupSchedule;
+import dev.reknit.runtime.durable.CheckpointStatus;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.StoreMXBean;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.event.ErrorStream;
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.jmx.DescribedBean;
+import dev.reknit.runtime.view.StoreView;
+import java.lang.management.ManagementFactory;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import javax.management.JMException;
+import javax.management.MBeanOperationInfo;
+import javax.management.MBeanParameterInfo;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
+
+/** Shows a store to JMX. */
+public final class StoreBean implements StoreMXBean {
+    private final DurableStore store;
+
+    public StoreBean(DurableStore store) {
+        this.store = store;
+    }
+
+    /** Shows a store on the server of this JVM, unless the system property {@code reknit/jmx/enabled} is {@code false}. */
+    static void register(DurableStore store) {
+        if ("false".equalsIgnoreCase(System.getProperty("reknit/jmx/enabled"))) {
+            return;
+        }
+        try {
+            new StoreBean(store).registerWith(ManagementFactory.getPlatformMBeanServer());
+        } catch (JMException | RuntimeException failure) {
+            ErrorStream.print(RuntimeCode.MBEAN_REGISTRATION_FAILED.with(store, failure));
+        } catch (LinkageError withoutManagement) {
+            // Then nobody looks for beans either.
+        }
+    }
+
+    public ObjectName registerWith(MBeanServer server) throws JMException {
+        ObjectName name = new ObjectName("dev.reknit:type=Store,name=" + ObjectName.quote(store.toString()));
+        if (server.isRegistered(name)) {
+            server.unregisterMBean(name); // Of a store that was closed.
+        }
+        return server.registerMBean(new Described(this), name).getObjectName();
+    }
+
+    /** With the words that an operator sees beside parameters. */
+    private static final class Described extends DescribedBean {
+        Described(StoreBean bean) {
+            super(bean, StoreMXBean.class);
+        }
+
+        @Override
+        protected String getParameterName(MBeanOperationInfo operation, MBeanParameterInfo parameter, int sequence) {
+            return "object";
+        }
+
+        @Override
+        protected String getDescription(MBeanOperationInfo operation, MBeanParameterInfo parameter, int sequence) {
+            return "One of the attribute Objects";
+        }
+    }
+
+    StoreView view(String name) {
+        return new StoreView(
+                name,
+                getWhere(),
+                isEnded(),
+                List.of(getObjects()),
+                getUnsaved(),
+                getCheckpoints(),
+                getFailedCheckpoints(),
+                getLongestPauseNanos(),
+                getSafePosition());
+    }
+
+    @Override
+    public String getWhere() {
+        return store.store().toString();
+    }
+
+    @Override
+    public @Nullable String getOutage() {
+        return store.store().outage();
+    }
+
+    @Override
+    public boolean isEnded() {
+        return !store.store().isStandby() && store.store().failure() != null;
+    }
+
+    @Override
+    public String[] getObjects() {
+        return store.durables().stream().map(DurableObject::toString).sorted().toArray(String[]::new);
+    }
+
+    @Override
+    public long getUnsaved() {
+        return sum(Measures::changes);
+    }
+
+    @Override
+    public long getCheckpoints() {
+        return sum(Measures::checkpoints);
+    }
+
+    @Override
+    public long getFailedCheckpoints() {
+        return sum(Measures::failures);
+    }
+
+    private long sum(ToLongFunction<Measures> part) {
+        return store.durables().stream()
+                .map(DurableObject::measures)
+                .mapToLong(part)
+                .sum();
+    }
+
+    @Override
+    public long getLongestPauseNanos() {
+        return store.durables().stream()
+                .mapToLong(each -> each.measures().longestPauseNanos())
+                .max()
+                .orElse(0);
+    }
+
+    @Override
+    public long getFailures() {
+        return store.failureHistory().failures();
+    }
+
+    @Override
+    public long getSafePosition() {
+        return store.store().durable();
+    }
+
+    @Override
+    public Map<String, String> status(String object) {
+        CheckpointStatus status = CheckpointStatus.of(find(object));
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put("state", status.state());
+        values.put("unsaved", String.valueOf(status.unsaved()));
+        values.put("checkpoints", String.valueOf(status.checkpoints()));
+        values.put("failed", String.valueOf(status.failed()));
+        values.put("position", String.valueOf(status.position()));
+        values.put("longestPauseNanos", String.valueOf(status.longestPauseNanos()));
+        CheckpointStatus.Written last = status.last();
+        if (last != null) {
+            values.put("last", last.time().toString());
+            values.put("lastFull", String.valueOf(last.full()));
+            values.put("lastBytes", String.valueOf(last.bytes()));
+            values.put("lastPauseNanos", String.valueOf(last.pauseNanos()));
+        }
+        return values;
+    }
+
+    @Override
+    public void checkpoint(String object) {
+        Checkpoints.join(find(object).request(CheckpointReason.ASKED, true));
+    }
+
+    @Override
+    public int checkpointAll() {
+        return Checkpoints.checkpointAll(store.durables());
+    }
+
+    @Override
+    public long backUp() {
+        BackupSchedule backups = store.backups();
+        if (backups == null) {
+            throw new IllegalStateException(
+                    "Nothing says where backups of this store are kept; set reknit.store.<name>.backup.to");
+        }
+        return backups.backUp().number();
+    }
+
+    private DurableObject find(String object) {
+        List<DurableObject> alive = store.durables();
+        for (DurableObject each : alive) {
+            if (each.toString().equals(object)) {
+                return each;
+            }
+        }
+        throw new IllegalArgumentException("object = " + object + "; allowed: " + alive);
+    }
+}

@@ -1,0 +1,59 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.event.StoreCode;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names of classes that a store has objects of, and that are no durable classes any more. When a class begins there as a new one, it may be one of
+ * those that was moved or renamed, and its objects would be empty without a word. Safe for use by several threads.
+ */
+final class UnclaimedNames {
+    /** As classes are called; what {@code name} of an annotation says mostly looks otherwise. */
+    private static final Pattern CLASS =
+            Pattern.compile("([\\p{javaJavaIdentifierPart}]+\\.)*\\p{javaUpperCase}[\\p{javaJavaIdentifierPart}]*");
+
+    private final DurableStore store;
+    private final Set<String> claimed = new HashSet<>();
+
+    UnclaimedNames(DurableStore store) {
+        this.store = store;
+    }
+
+    /** An object of a class is constructed. If it is the first, and the store has none of its name, the names that are nobody's are told. */
+    synchronized void claim(DurableClass type, Identity identity) {
+        if (!claimed.add(identity.name())) {
+            return;
+        }
+        claimed.addAll(type.formerNames());
+        Set<String> names = new TreeSet<>();
+        store.identities().forEach(each -> names.add(each.name()));
+        if (names.contains(identity.name())) {
+            return;
+        }
+        for (String each : names) {
+            if (CLASS.matcher(each).matches() && !isDurable(each, type.type().getClassLoader()) && claimed.add(each)) {
+                tell(each, identity.name());
+            }
+        }
+    }
+
+    private static boolean isDurable(String name, @Nullable ClassLoader loader) {
+        try {
+            return Class.forName(name, false, loader).isAnnotationPresent(Checkpointed.class);
+        } catch (ClassNotFoundException gone) {
+            return false;
+        } catch (LinkageError there) {
+            return true;
+        }
+    }
+
+    private void tell(String former, String name) {
+        store.report(StoreCode.RECOVERY_CLASS_UNCLAIMED, former, name);
+    }
+}

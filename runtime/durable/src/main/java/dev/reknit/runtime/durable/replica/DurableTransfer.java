@@ -1,0 +1,52 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.redundancy.StateTransfer;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a durable object in a pool the state of another of its class. It keeps its key, and is saved as it is now. */
+public final class DurableTransfer implements StateTransfer {
+    @Override
+    public boolean isFor(Object[] instances) {
+        return Arrays.stream(instances)
+                .allMatch(each -> each instanceof Saveable
+                        && each.getClass() == instances[0].getClass()
+                        && isCopied(DurableObject.of(each)));
+    }
+
+    /** The messages of an outbox would be delivered twice. */
+    private static boolean isCopied(@Nullable DurableObject durable) {
+        return durable != null && durable.type().outboxes().isEmpty();
+    }
+
+    @Override
+    public void copy(Object from, Object to) throws InterruptedException {
+        StateImage image = image(Objects.requireNonNull(DurableObject.of(from)));
+        DurableObject target = Objects.requireNonNull(DurableObject.of(to));
+        target.lock().lockInterruptibly();
+        try {
+            Object self = Objects.requireNonNull(target.object());
+            target.unsaved().renewed();
+            image.fill(self);
+            Settling.recovered(self);
+        } finally {
+            target.lock().unlock();
+        }
+        Checkpoints.checkpoint(to);
+    }
+
+    private static StateImage image(DurableObject source) throws InterruptedException {
+        source.lock().lockInterruptibly();
+        try {
+            return StateImage.of(Objects.requireNonNull(source.object()), source.types());
+        } finally {
+            source.lock().unlock();
+        }
+    }
+}

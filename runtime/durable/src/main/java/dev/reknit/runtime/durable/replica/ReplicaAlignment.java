@@ -1,0 +1,142 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.redundancy.Aligned;
+import dev.reknit.runtime.redundancy.ReplicaPool;
+import dev.reknit.runtime.state.ChangedObjects;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Gives standbys the state that one call finds: from the store where that has it, else from the primary. For one thread, with the lock of the front. */
+final class ReplicaAlignment {
+    private final ReplicaSet replicas;
+    private final DurableObject durable;
+    private final UndoLog log;
+    private final boolean journaled;
+
+    /** Whether the call is within another, which may take back what it has changed. */
+    private final boolean enclosed;
+
+    /** How a standby came by the state. */
+    record Source(String name, long replayed) {
+        static final Source OWN = new Source("its own calls", 0);
+        static final Source PRIMARY = new Source("the primary", 0);
+    }
+
+    ReplicaAlignment(ReplicaSet replicas, UndoLog log, boolean journaled) {
+        this.replicas = replicas;
+        this.durable = replicas.durable();
+        this.log = log;
+        this.journaled = journaled;
+        this.enclosed = log.depth() > 1 || log.unit() != null;
+    }
+
+    /**
+     * Brings hot standbys into line, as far as it is time for that.
+     *
+     * @param ejectedToo whether also those that are not fit
+     * @return those that can make the call
+     */
+    List<Replica> lineUp(ReplicaPool.Round round, boolean ejectedToo) {
+        replicas.findStrays();
+        List<Replica> wanted = replicas.standbys();
+        wanted.removeIf(each -> !ejectedToo && !round.isFit(each.number()));
+        boolean mayCopy = replicas.mayCopy();
+        for (Replica each : wanted) {
+            if (mayCopy && !each.isInLine()) {
+                try {
+                    align(each);
+                } catch (RuntimeException failure) {
+                    round.failed(each.number(), failure);
+                }
+            }
+        }
+        wanted.removeIf(each -> !each.isInLine());
+        return wanted;
+    }
+
+    /** Where the voters differ in their states, none of them is trusted. */
+    private void align(Replica behind) {
+        Environment environment = replicas.environment();
+        long began = environment.clock().nanoTime();
+        save();
+        durable.unsaved().inLine();
+        if (enclosed) {
+            log.afterwards(() -> durable.unsaved().drift().strayed());
+        }
+        StateImage image = replicas.image(replicas.primary());
+        boolean disputed = replicas.votes()
+                && replicas.standbys().stream()
+                        .anyMatch(
+                                each -> each.isInLine() && !replicas.image(each).isSame(image));
+        Source source = Source.PRIMARY;
+        if (disputed && !isEntangled()) {
+            source = restore(behind);
+        } else {
+            behind.load(image);
+        }
+        ReplicaPool pool = replicas.pool();
+        environment.publish(new Aligned(
+                pool.site(),
+                pool.name(behind.number()),
+                source.name,
+                environment.clock().nanoTime() - began));
+    }
+
+    /** Makes a standby ready to take the place of the primary, which is not {@linkplain #isEntangled entangled}. */
+    Source prepare(Replica standby) {
+        return replicas.isHot() && standby.isInLine() ? Source.OWN : restore(standby);
+    }
+
+    private Source restore(Replica standby) {
+        save();
+        if (durable.store().store().failure() == null && !durable.unsaved().isOnlyHere() && (journaled || !enclosed)) {
+            return new Source("the store", standby.restore(replicas.birth()));
+        }
+        standby.load(replicas.image(replicas.primary()));
+        return Source.PRIMARY;
+    }
+
+    /** Writes to the log what only the primary has, as a journaled call has done when it began. */
+    private void save() {
+        if (!journaled && !enclosed && durable.store().store().failure() == null) {
+            durable.beforeCall(log, log.mark());
+        }
+    }
+
+    /** Whether a call around this one, or another, has changed the primary and may take that back, which it could not do in a successor. */
+    boolean isEntangled() {
+        return !durable.isSettled()
+                || (log.unit() != null && log.unit() == replicas.changedBy())
+                || hasChanged(0, true);
+    }
+
+    /** Whether another durable object was changed since a mark of the log. */
+    boolean hasChangedOthers(int mark) {
+        return log.mark() > mark && hasChanged(mark, false);
+    }
+
+    private boolean hasChanged(int mark, boolean own) {
+        boolean[] found = {false};
+        log.changedSince(mark, new ChangedObjects() {
+            @Override
+            public void changed(Object object) {
+                Keeper keeper = Keeper.of(object);
+                found[0] |= keeper != null && (keeper == durable.keeper()) == own;
+            }
+
+            @Override
+            public void changed(Object collection, @Nullable Object key) {
+                changed(collection);
+            }
+
+            @Override
+            public void copied(Object object) {}
+        });
+        return found[0];
+    }
+}

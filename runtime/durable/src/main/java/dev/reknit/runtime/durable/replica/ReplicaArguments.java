@@ -1,0 +1,76 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.encoding.ValueCopier;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments of a call for each replica: the primary gets the caller's, standbys get copies. For one thread. */
+final class ReplicaArguments {
+    private final ReplicaSet replicas;
+    private final @Nullable Object[] given;
+    private final boolean areValues;
+    private final byte @Nullable [] encoded;
+    private boolean hasParts;
+
+    /** Takes them as they are now. */
+    ReplicaArguments(ReplicaSet replicas, @Nullable Object[] given) {
+        this.replicas = replicas;
+        this.given = given;
+        boolean values = true;
+        for (Object each : given) {
+            values &= ValueCopier.isValue(each);
+        }
+        this.areValues = values;
+        this.encoded = values ? null : replicas.copier().encode(given, this::isPart);
+        if (!canBeCopied()) {
+            hasParts = Arrays.stream(given).anyMatch(this::leadsToPart);
+        }
+    }
+
+    /** Records, and what the platform has that never changes, are told by their contents. */
+    private boolean isPart(Object object) {
+        boolean is = replicas.durable().unsaved().unmarked().mayBePart(object)
+                && (object instanceof Saveable || StateImage.canChange(object));
+        hasParts |= is;
+        return is;
+    }
+
+    private boolean leadsToPart(@Nullable Object argument) {
+        boolean[] found = {false};
+        return replicas.copier().encode(argument, each -> found[0] |= isPart(each)) != null && found[0];
+    }
+
+    boolean canBeCopied() {
+        return areValues || encoded != null;
+    }
+
+    /** Whether they lead to objects in the state of the primary, of which other replicas have their own. */
+    boolean hasParts() {
+        return hasParts;
+    }
+
+    /** Copies of those that can be copied and have no parts. */
+    @Nullable
+    Object[] copy() {
+        return encoded == null
+                ? given
+                : (Object[]) Objects.requireNonNull(replicas.copier().decode(encoded));
+    }
+
+    /** Gives a standby the state of the primary; the arguments with which it can take its place. */
+    @Nullable
+    Object[] moveTo(Replica standby) {
+        @Nullable Object[] parts = new Object[given.length];
+        for (int i = 0; i < parts.length; i++) {
+            parts[i] = leadsToPart(given[i]) ? given[i] : null;
+        }
+        @Nullable Object[] moved = standby.load(replicas.image(replicas.primary(), parts));
+        for (int i = 0; i < moved.length; i++) {
+            moved[i] = parts[i] == null ? given[i] : moved[i];
+        }
+        return moved;
+    }
+}

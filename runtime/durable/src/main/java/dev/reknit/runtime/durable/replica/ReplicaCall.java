@@ -1,0 +1,531 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.ResultRejectedException;
+import dev.reknit.runtime.Suppressed;
+import dev.reknit.runtime.durable.ReplicaEvent;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.replica.ReplicaAlignment.Source;
+import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.journal.SameInputs;
+import dev.reknit.runtime.redundancy.ReplicaPool.Round;
+import dev.reknit.runtime.state.Digested;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Scope;
+import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a front, within its scope and with its lock. Whatever is kept was done by the replica that has the place of the primary,
+ * in the caller's undo log; so journal, checkpoints and calls around this one see an ordinary call. Standbys follow in logs of their
+ * own. If they outvote the primary, all take the call back, and it is made again with another primary. For one thread.
+ */
+final class ReplicaCall {
+    private static final Undo REPEATED = new RepeatedUndo();
+
+    private final ReplicaSet replicas;
+    private final DurableObject durable;
+    private final ReplicaMethod method;
+    private final UndoLog log;
+    private final int mark;
+    private final SameInputs inputs;
+    private final ReplicaAlignment alignment;
+    private @Nullable Object[] arguments;
+    private Round round;
+
+    /** Whether the primary has called the front. */
+    private boolean reentered;
+
+    ReplicaCall(ReplicaSet replicas, ReplicaMethod method, @Nullable Object[] arguments, UndoLog log) {
+        this.replicas = replicas;
+        this.durable = replicas.durable();
+        this.method = method;
+        this.arguments = arguments;
+        this.log = log;
+        this.mark = log.mark();
+        this.inputs = new SameInputs(durable.journal());
+        this.alignment = new ReplicaAlignment(replicas, log, inputs.isJournaled());
+        this.round = newRound();
+    }
+
+    private Round newRound() {
+        return replicas.pool()
+                .round(
+                        method.guarded().method(),
+                        (one, other) -> one instanceof Throwable
+                                ? one.getClass() == other.getClass()
+                                : replicas.copier().areAlike(one, other));
+    }
+
+    /** Makes the call. */
+    @Nullable
+    Object run() throws Throwable {
+        Attempt answer = replicas.isHot() ? onAll() : failOver(lead());
+        if (answer.isKept() && log.mark() != mark) {
+            replicas.changedBy(log.unit());
+        }
+        if (answer.failure != null) {
+            throw answer.failure;
+        }
+        return answer.result;
+    }
+
+    /** A replica calls the front, as by a listener. */
+    void reentered() {
+        if (!durable.unsaved().drift().leads()) {
+            throw new RefusedCallException("A standby of " + durable + " calls the object that it stands behind; let "
+                    + method.guarded().site() + " call this instead");
+        }
+        reentered = true;
+    }
+
+    private Attempt onAll() throws Throwable {
+        ReplicaArguments copies = new ReplicaArguments(replicas, arguments);
+        if (!copies.canBeCopied() || (copies.hasParts() && !replicas.votes())) {
+            replicas.findStrays();
+            return alone(
+                    failOver(lead()),
+                    copies.hasParts() ? "is given a part of the state" : "is given what cannot be copied");
+        }
+        if (replicas.votes()) {
+            return vote(copies);
+        }
+        List<Replica> followers = alignment.lineUp(round, false);
+        Attempt answer = failOver(lead());
+        if (answer.reachesOut) {
+            return alone(answer);
+        }
+        if (answer.isKept()) {
+            followers.removeIf(each -> each == replicas.primary() || !each.isInLine());
+            followers.forEach(each -> each.apart(() -> repeat(each, copies.copy(), answer)));
+            repeatedBy(followers);
+        }
+        return answer;
+    }
+
+    private void repeat(Replica standby, @Nullable Object[] own, Attempt answer) {
+        Attempt attempt = follow(standby, own);
+        attempt.end();
+        if (attempt.isKept()) {
+            round.succeeded(standby.number());
+        } else {
+            round.failed(standby.number(), Objects.requireNonNull(attempt.failure));
+        }
+        if (!attempt.isKept() || (attempt.failure == null) != (answer.failure == null)) {
+            standby.fallBehind();
+        }
+    }
+
+    private Attempt alone(Attempt answer) {
+        return alone(answer, "calls the proxy, or changes another durable object");
+    }
+
+    /** No standby makes the call. */
+    private Attempt alone(Attempt answer, String why) {
+        boolean changed = answer.isKept() && log.mark() != mark;
+        if (changed) {
+            durable.unsaved().drift().strayed();
+        }
+        if ((changed || replicas.votes()) && !method.told().getAndSet(true)) {
+            replicas.environment()
+                    .publish(new ReplicaEvent.Behind(
+                            method.guarded().site(),
+                            durable.toString(),
+                            RuntimeCode.REPLICA_CALL_NOT_REPLICATED
+                                    .with("the method " + why)
+                                    .text()));
+        }
+        return answer;
+    }
+
+    /** The others have missed the call. If it is taken back after all, those that made it are ahead. */
+    private void repeatedBy(List<Replica> followers) {
+        if (log.mark() == mark && !inputs.isJournaled()) {
+            return;
+        }
+        for (Replica each : replicas.standbys()) {
+            if (!followers.contains(each)) {
+                each.fallBehind();
+            }
+        }
+        durable.unsaved().drift().repeated(log.unit() == null && durable.lock().getHoldCount() == 1);
+        log.begin(1, 0);
+        log.put(durable);
+        log.end(REPEATED);
+    }
+
+    // ---- failover
+
+    /** Ends the attempt of the primary, and tries the standbys in its place if it has failed. */
+    private Attempt failOver(Attempt first) throws Throwable {
+        first.end();
+        if (!first.isFault()) {
+            round.succeeded(first.replica.number());
+            return first;
+        }
+        if (round.consumes() || alignment.isEntangled()) {
+            return first;
+        }
+        long began = now();
+        Map<Replica, Throwable> failures =
+                new LinkedHashMap<>(Map.of(first.replica, Objects.requireNonNull(first.failure)));
+        List<Attempt> failed = new ArrayList<>(List.of(first));
+        for (Replica each : successors()) {
+            if (!round.isFit(each.number()) && replicas.isLarge() && isRefusedByMost(failed)) {
+                break; // Otherwise each expected exception would cost a copy of the state for a replica that is broken.
+            }
+            try {
+                Attempt attempt = takeOver(each, Fields.describe(first.failure), began);
+                if (!attempt.isFault()) {
+                    blame(failures);
+                    round.succeeded(each.number());
+                    return attempt;
+                }
+                failed.add(attempt);
+                failures.put(each, Objects.requireNonNull(attempt.failure));
+            } catch (RuntimeException notReady) {
+                failures.put(each, notReady);
+            }
+        }
+        durable.journal().cut(); // Standbys that have read it up to here can go on from there.
+        return commonFailure(failed, failures);
+    }
+
+    private boolean isRefusedByMost(List<Attempt> failed) {
+        return 2 * failed.size() > replicas.size()
+                && failed.stream()
+                                .map(each -> String.valueOf(each.failure))
+                                .distinct()
+                                .count()
+                        == 1;
+    }
+
+    private List<Replica> successors() {
+        List<Replica> standbys = replicas.standbys();
+        standbys.sort(Comparator.comparing(
+                each -> !round.isFit(each.number()) ? 2 : replicas.isHot() && each.isInLine() ? 0 : 1));
+        return standbys;
+    }
+
+    /** Has a standby make the call in the place of the primary, which it keeps unless it fails, too. */
+    private Attempt takeOver(Replica next, String why, long began) {
+        Replica former = replicas.primary();
+        InstanceLock lock = next.place().lock();
+        lock.lock();
+        try {
+            ReplicaArguments given = new ReplicaArguments(replicas, arguments);
+            Source source = given.hasParts() ? Source.PRIMARY : alignment.prepare(next);
+            @Nullable Object[] own = given.hasParts() ? given.moveTo(next) : arguments;
+            long took = now() - began;
+            long written = durable.log().last();
+            promote(next);
+            boolean stays = false;
+            try {
+                Attempt attempt = lead(own);
+                attempt.end();
+                stays = !attempt.isFault();
+                if (stays) {
+                    promoted(former, why, source, took);
+                }
+                return attempt;
+            } finally {
+                if (!stays) {
+                    reinstate(former, written);
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void promote(Replica next) {
+        next.place().unsaved().succeed(durable.unsaved());
+        replicas.exchange(next);
+    }
+
+    /** What the other has written meanwhile may be a checkpoint, on which this one cannot build. */
+    private void reinstate(Replica former, long written) {
+        Replica tried = replicas.primary();
+        replicas.exchange(former);
+        if (durable.log().last() != written) {
+            tried.fallBehind();
+            durable.unsaved().renewed();
+        }
+        if (durable.unsaved().isOnlyHere()) {
+            durable.changedOutside();
+        }
+    }
+
+    private void promoted(Replica former, String why, Source source, long tookNanos) {
+        former.fallBehind();
+        round.failedOver(tookNanos);
+        replicas.environment()
+                .publish(new ReplicaEvent.Promoted(
+                        method.guarded().site(),
+                        durable.toString(),
+                        former.number(),
+                        replicas.primary().number(),
+                        why,
+                        source.name(),
+                        source.replayed(),
+                        tookNanos));
+    }
+
+    /** What most replicas throw is the failure of the call, and of none of them. */
+    private Attempt commonFailure(List<Attempt> failed, Map<Replica, Throwable> failures) {
+        for (Attempt each : failed) {
+            Throwable common = Objects.requireNonNull(each.failure);
+            List<Attempt> alike = failed.stream()
+                    .filter(other -> Objects.requireNonNull(other.failure).getClass() == common.getClass())
+                    .toList();
+            if (!each.rejected && 2 * alike.size() > failed.size()) {
+                failures.values().stream()
+                        .filter(other -> !Objects.equals(other.getMessage(), common.getMessage()))
+                        .forEach(other -> Suppressed.add(common, other));
+                alike.forEach(other -> failures.remove(other.replica));
+                blame(failures);
+                return each;
+            }
+        }
+        blame(failures);
+        throw round.exhausted();
+    }
+
+    private void blame(Map<Replica, Throwable> failures) {
+        failures.forEach((replica, failure) -> {
+            round.failed(replica.number(), failure);
+            replica.fallBehind();
+        });
+    }
+
+    // ---- votes
+
+    private Attempt vote(ReplicaArguments first) throws Throwable {
+        ReplicaArguments copies = first;
+        boolean ejectedToo = false;
+        for (int left = replicas.size(); ; left--) {
+            Poll poll = new Poll(copies, ejectedToo);
+            Attempt own = lead();
+            if (own.reachesOut) {
+                return alone(failOver(own));
+            }
+            if (own.failure != null && round.stops(own.failure)) {
+                own.end();
+                return own;
+            }
+            BitSet majority = poll.take(own);
+            if (majority.get(own.replica.number())) {
+                poll.judge();
+                if (own.isKept()) {
+                    repeatedBy(poll.voters);
+                }
+                return own;
+            }
+            if (left == 0 || (majority.isEmpty() && (ejectedToo || poll.voters.size() == replicas.size() - 1))) {
+                throw round.noMajority();
+            }
+            ejectedToo = majority.isEmpty();
+            if (!majority.isEmpty()) {
+                depose(own, poll, copies);
+            }
+            round = newRound();
+            copies = new ReplicaArguments(replicas, arguments);
+        }
+    }
+
+    /** Gives the place of a primary that was outvoted to one of the majority. */
+    private void depose(Attempt outvoted, Poll poll, ReplicaArguments copies) {
+        if (alignment.isEntangled()) {
+            throw new ResultRejectedException(
+                    method.guarded().site() + ": the primary of " + durable
+                            + " contradicts the majority, and cannot be replaced within a call that has changed it. Make that call again; let it change the object by its methods only",
+                    outvoted.result);
+        }
+        long began = now();
+        poll.judge();
+        Replica next =
+                poll.voters.stream().filter(Replica::isInLine).findFirst().orElseThrow();
+        arguments = copies.hasParts() ? copies.moveTo(next) : arguments;
+        next.apart(() -> promote(next));
+        durable.unsaved().renewed(); // The store may have checkpoints of a wrong state.
+        durable.unsaved().inLine();
+        durable.changedOutside();
+        promoted(
+                outvoted.replica,
+                outvoted.failure == null ? "outvoted" : Fields.describe(outvoted.failure),
+                Source.OWN,
+                now() - began);
+    }
+
+    /** One vote. All attempts stay open until the last has answered, so that they can be taken back. */
+    private final class Poll {
+        private final List<Replica> voters;
+        private final List<@Nullable Object[]> given = new ArrayList<>();
+        private final List<Attempt> attempts = new ArrayList<>();
+        private BitSet majority = new BitSet();
+
+        /** What kept the votes from being counted. */
+        private @Nullable Throwable broken;
+
+        Poll(ReplicaArguments copies, boolean ejectedToo) {
+            voters = alignment.lineUp(round, ejectedToo);
+            StateImage image = copies.hasParts() ? replicas.image(replicas.primary(), arguments) : null;
+            // Apart: the copies would count as changes of the primary.
+            UndoLog.apart(() -> voters.forEach(each -> given.add(image == null ? copies.copy() : each.load(image))));
+        }
+
+        /** Asks the standbys, and ends all attempts; the numbers of the majority. */
+        BitSet take(Attempt ofPrimary) throws Throwable {
+            askAfter(ofPrimary);
+            if (broken != null) {
+                throw broken;
+            }
+            return majority;
+        }
+
+        private void askAfter(Attempt attempt) {
+            int next = attempts.size();
+            attempts.add(attempt);
+            try {
+                if (next < voters.size()) {
+                    voters.get(next).apart(() -> askAfter(follow(voters.get(next), given.get(next))));
+                } else {
+                    count();
+                }
+            } catch (Throwable failure) {
+                broken = failure;
+                voters.forEach(Replica::fallBehind);
+            }
+            if (broken == null && majority.get(replicas.primary().number())) {
+                attempt.end();
+            } else {
+                attempt.scope.failed(new ResultRejectedException(
+                        method.guarded().site() + ": the primary has no majority", attempt.result));
+            }
+        }
+
+        private void count() throws Throwable {
+            for (Attempt each : attempts) {
+                if (each.rejected) {
+                    round.failed(each.replica.number(), Objects.requireNonNull(each.failure));
+                } else {
+                    round.vote(each.replica.number(), each.result, each.failure);
+                }
+            }
+            majority = round.majority();
+        }
+
+        void judge() {
+            round.judge(majority);
+            voters.stream().filter(each -> !majority.get(each.number())).forEach(Replica::fallBehind);
+        }
+    }
+
+    // ---- attempts
+
+    private Attempt lead() {
+        return lead(arguments);
+    }
+
+    private Attempt lead(@Nullable Object[] given) {
+        durable.unsaved().drift().leads(true);
+        try (SameInputs.Use ignored = replicas.isHot() || inputs.isJournaled() ? inputs.lead() : () -> {}) {
+            Attempt attempt = new Attempt(replicas.primary(), given);
+            attempt.reachesOut = replicas.isHot() && (reentered || alignment.hasChangedOthers(mark));
+            return attempt;
+        } finally {
+            durable.unsaved().drift().leads(false);
+        }
+    }
+
+    private Attempt follow(Replica standby, @Nullable Object[] given) {
+        try (SameInputs.Use ignored = inputs.follow(standby.place().journal(), log.unit() != null)) {
+            return new Attempt(standby, given);
+        }
+    }
+
+    private long now() {
+        return replicas.environment().clock().nanoTime();
+    }
+
+    /** The call on one replica. It has run when this is constructed, and its scope is open. */
+    private final class Attempt {
+        private final Replica replica;
+        private final Scope scope;
+        private @Nullable Object result;
+        private @Nullable Throwable failure;
+
+        /** Whether the failure says that its result was not accepted. */
+        private boolean rejected;
+
+        /** Whether it did what must not be done once more for each standby. */
+        private boolean reachesOut;
+
+        Attempt(Replica replica, @Nullable Object[] given) {
+            this.replica = replica;
+            this.scope = method.attempts().open(replica.self(), given);
+            try {
+                result = replicas.invoke(replica, method, given);
+                failure = round.wrong(replica.number(), result);
+                rejected = failure != null;
+            } catch (Throwable thrown) {
+                failure = thrown;
+            }
+        }
+
+        boolean isKept() {
+            return failure == null || !(rejected || method.restoring().matches(failure));
+        }
+
+        /** Whether another replica may do better. */
+        boolean isFault() {
+            return failure != null && !isKept() && (rejected || round.leadsOn(failure));
+        }
+
+        void end() {
+            if (failure != null && !isKept()) {
+                scope.failed(failure);
+                return;
+            }
+            UnsavedState state = replica.place().unsaved();
+            state.drift().repeated(replica != replicas.primary());
+            scope.succeeded();
+            state.drift().repeated(false);
+        }
+    }
+
+    private static final class RepeatedUndo extends Undo {
+        @Override
+        protected void undo(UndoLog log) {
+            UnsavedState state = ((DurableObject) Objects.requireNonNull(log.takeReference())).unsaved();
+            state.drift().repeated(false);
+            state.drift().strayed();
+        }
+
+        @Override
+        protected boolean isIn(Digested which) {
+            return false;
+        }
+
+        @Override
+        protected boolean isAboutState() {
+            return false;
+        }
+
+        @Override
+        public String toString() {
+            return "a call that standbys have made";
+        }
+    }
+}

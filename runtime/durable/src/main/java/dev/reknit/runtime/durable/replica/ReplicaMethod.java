@@ -1,0 +1,58 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.state.CheckpointGate;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A method of a class with replicas.
+ *
+ * @param body its code, without policies
+ * @param attempts opens the scope of one replica's attempt
+ * @param restoring which failures take a call back
+ * @param isOfObject whether it is one that collections and debuggers call, which the primary answers alone
+ * @param told whether the log has said that standbys cannot make its calls
+ */
+public record ReplicaMethod(
+        GuardedMethod guarded,
+        Invoker body,
+        CheckpointGate attempts,
+        FailureMatcher restoring,
+        boolean isOfObject,
+        AtomicBoolean told) {
+    private static final Set<String> OF_OBJECT =
+            Set.of("equals(Ljava/lang/Object;)Z", "hashCode()I", "toString()Ljava/lang/String;");
+
+    public static ReplicaMethod find(MethodHandles.Lookup lookup, String signature, String body)
+            throws ReflectiveOperationException {
+        String name = signature.substring(0, signature.indexOf('('));
+        String descriptor = signature.substring(name.length());
+        GuardedMethod method = GuardedMethod.find(lookup, name, descriptor);
+        Checkpointed said = method.annotation(Checkpointed.class);
+        FailureMatcher restoring =
+                said == null || method.annotation(Journaled.class) != null || method.annotation(Atomic.class) != null
+                        ? FailureMatcher.any()
+                        : new FailureMatcher(said.restoreOn(), said.skipOn());
+        Method code =
+                lookup.lookupClass().getDeclaredMethod(body, method.method().getParameterTypes());
+        return new ReplicaMethod(
+                method,
+                Invoker.of(lookup, code),
+                CheckpointGate.ofAttempts(
+                        lookup,
+                        name,
+                        descriptor,
+                        method.annotation(Journaled.class) != null || (said != null && said.arguments())),
+                restoring,
+                OF_OBJECT.contains(signature),
+                new AtomicBoolean());
+    }
+}

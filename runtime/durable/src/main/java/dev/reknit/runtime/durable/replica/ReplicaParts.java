@@ -1,0 +1,125 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.StateCaptureException;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.changes.ChangedParts;
+import dev.reknit.runtime.durable.changes.WrittenObjects;
+import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.Undo;
+import dev.reknit.runtime.state.UndoLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which objects are parts of a replica's state, and refuses writes to them that no journaled call makes. Such a write is told after it was made: the writer gets an exception,
+ * and the replica is <i>spoiled</i> until its store has loaded it anew. For whoever has the object's lock, but for what is told.
+ */
+final class ReplicaParts implements ObjectTable.Listener {
+    private static final RecordSink NOWHERE = (type, bytes, length) -> {};
+
+    private final Object self;
+    private final Identity identity;
+    private final ObjectTable table = new ObjectTable(this);
+
+    /** What journaled calls have changed since the table was told: new arrays and dates are found from there. */
+    private ChangedParts changed = ChangedParts.nothing();
+
+    private volatile boolean spoiled;
+
+    ReplicaParts(Object self, Identity identity, StateTypes types) {
+        this.self = self;
+        this.identity = identity;
+        table.allow(types);
+    }
+
+    Keeper keeper() {
+        return table.keeper();
+    }
+
+    boolean isSpoiled() {
+        return spoiled;
+    }
+
+    /** Writes all parts, which are watched from now on; gives the number of the object. */
+    long write(RecordSink to) {
+        GraphEncoding encoding = new GraphEncoding(table, to, true);
+        long root = encoding.root(self);
+        encoding.finish();
+        table.letGo();
+        changed = ChangedParts.nothing();
+        return root;
+    }
+
+    void watchAll() {
+        long unused = write(NOWHERE);
+    }
+
+    /** Arguments may become parts. What the call itself creates is watched from its birth. */
+    void watch(@Nullable Object[] arguments) {
+        for (Object each : arguments) {
+            if (!OrderedCalls.isValue(each)) {
+                long unused = new GraphEncoding(table, NOWHERE).root(arguments);
+                table.letGo();
+                return;
+            }
+        }
+    }
+
+    /** A journaled call has ended. */
+    void committed(UndoLog log, int from) {
+        log.changedSince(from, changed);
+    }
+
+    /** Whether a call has changed a part, and not only what it has created or was given. */
+    boolean isChanged(UndoLog log, int from) {
+        return WrittenObjects.since(log, from).stream().anyMatch(this::isPart);
+    }
+
+    private boolean isPart(Object object) {
+        if (object == self || object instanceof Undo) {
+            return true;
+        }
+        if (object instanceof Marked marked) {
+            return keeper().keeps(marked) || table.isKnown(object);
+        }
+        if (!changed.isEmpty()) {
+            UndoLog.apart(this::catchUp);
+        }
+        return table.isKnown(object);
+    }
+
+    private void catchUp() {
+        try {
+            if (changed.isKnown()) {
+                changed.writeTo(new GraphEncoding(table, NOWHERE), true);
+                table.letGo();
+            } else {
+                watchAll();
+            }
+        } catch (StateCaptureException refused) {
+            // The next snapshot says so.
+        }
+        changed = ChangedParts.nothing();
+    }
+
+    @Override
+    public void written(Object object) {
+        Marked marked = (Marked) object;
+        boolean unused = keeper().keep(marked, keeper().number(marked)); // The next write is told, too.
+        if (InstanceLock.of(self).isHeldByCurrentThread()) {
+            return;
+        }
+        spoiled = true;
+        if (UndoLog.isOutside()) {
+            throw new IllegalStateException(
+                    "A part of " + identity + " was changed outside of its @Journaled methods,"
+                            + " which other machines would not learn of; the change is taken back. Change it in a @Journaled method, or change a copy");
+        }
+    }
+}

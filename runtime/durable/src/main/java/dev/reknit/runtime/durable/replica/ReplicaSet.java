@@ -1,0 +1,327 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.Redundant;
+import dev.reknit.Standby;
+import dev.reknit.Strategy;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.ReplicaEvent;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.encoding.StateImage;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.ValueCopier;
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.redundancy.ReplicaPool;
+import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Scope;
+import dev.reknit.runtime.state.Tracked;
+import dev.reknit.runtime.state.UndoLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicas behind one front: which is the primary, and how the others get its state.
+ *
+ * <p><b>Idea.</b> The store knows one durable object. Its {@link DurableObject} is a <i>place</i>, with the lock, the journal and the
+ * triggers, which the primary has and the front shares. So policies, the lock and the journal act once for each call, on the front, and
+ * only the body is passed on, by a {@link ReplicaCall}: nothing is written before the replicas have decided. Each standby has a
+ * place that never writes. At a failover two replicas change places, and the journal goes on.
+ *
+ * <p>Hot standbys are replicated state machines [1]; warm and cold ones are backups that recovery brings up to date [2]. A hot one falls
+ * behind when it fails, or when the primary is changed in a way that cannot be repeated. It then gets a copy of the state: for a vote at
+ * once, otherwise after so many calls that copies cost each a constant time.
+ *
+ * <p>For whoever has the lock of the front, but for {@link #call} and {@link #ship}.
+ *
+ * <ol>
+ *   <li>Schneider, <cite>Implementing fault-tolerant services using the state machine approach</cite>, ACM Computing Surveys 22(4), 1990.
+ *   <li>Budhiraja, Marzullo, Schneider, Toueg, <cite>The primary-backup approach</cite>, in Distributed Systems, 1993.
+ * </ol>
+ */
+public final class ReplicaSet {
+    private static final long COPIED_BYTES_PER_CALL = 2 << 10;
+    private static final long MANY = 1_000;
+    private static final String STANDBY =
+            "this replica is a standby. Call the object that new has returned; do not hand out this, or lambdas that use it";
+
+    private final Object front;
+    private final List<Replica> all;
+    private final Standby standby;
+    private final boolean votes;
+    private final ReplicaPool pool;
+    private final InstanceLock lock;
+    private volatile Replica primary;
+
+    /** The state that the constructor made; null, as the copier is, until the replicas have their places. */
+    private @Nullable StateImage birth;
+
+    private @Nullable ValueCopier copier;
+
+    /** The call that goes on. */
+    private @Nullable ReplicaCall running;
+
+    /** The last atomic unit that has changed the primary. */
+    private @Nullable HeldLocks changedBy;
+
+    /** What calls have yet to make up for the last copy. */
+    private long owedBytes;
+
+    public ReplicaSet(Object front, List<Replica> all, Redundant said, ReplicaPool pool) {
+        this.front = front;
+        this.all = all;
+        this.standby = said.standby();
+        this.votes = said.strategy() == Strategy.VOTE;
+        this.pool = pool;
+        this.primary = all.get(0);
+        this.lock = InstanceLock.of(primary.self());
+    }
+
+    /**
+     * Gives the replicas their places, and all the state that the first was constructed with.
+     *
+     * @throws IllegalStateException if they share a part of it
+     */
+    public void begin(DurableObject durable) {
+        ((Tracked) front).reknit$lock(lock);
+        durable.lead(this);
+        primary.place(durable);
+        copier = new ValueCopier(durable.types());
+        birth = image(primary);
+        for (Replica each : standbys()) {
+            each.place(durable.standby(each.self(), STANDBY));
+            each.apart(() -> separate(each));
+        }
+    }
+
+    private void separate(Replica replica) {
+        StateTypes types = durable().types();
+        if (image(replica).isSame(birth()) && StateImage.shared(primary.self(), replica.self(), types) == null) {
+            return;
+        }
+        birth().fill(replica.self());
+        Object shared = StateImage.shared(primary.self(), replica.self(), types);
+        if (shared != null) {
+            throw new IllegalStateException(
+                    "The replicas of " + durable() + " have one "
+                            + shared.getClass().getSimpleName()
+                            + " in common, which each of them would change. Let the constructor copy what it is given, or mark the field @Ephemeral");
+        }
+    }
+
+    /**
+     * The primary is ready.
+     *
+     * @param comesBack whether it has got a saved state
+     */
+    public void recovered(boolean comesBack) {
+        ship();
+        if (isHot()) {
+            StateImage image = comesBack || durable().unsaved().hasStrayed() ? image(primary) : null;
+            durable().unsaved().inLine();
+            for (Replica each : standbys()) {
+                if (image == null) {
+                    each.beginInLine();
+                } else {
+                    prepare(each, () -> each.load(image));
+                }
+            }
+        }
+    }
+
+    /** Has warm standbys load the newest checkpoint, while calls go on. Called by the thread that has written it. */
+    public void ship() {
+        for (int i = 0; standby == Standby.WARM && i < all.size(); i++) {
+            Replica replica = all.get(i);
+            DurableObject place = replica.place();
+            if (place.lock() != lock && place.lock().tryLock()) {
+                try {
+                    if (replica.place() == place) {
+                        prepare(replica, () -> replica.apart(() -> replica.loadCheckpoint(birth())));
+                    }
+                } finally {
+                    place.lock().unlock();
+                }
+            }
+        }
+    }
+
+    /** A standby that cannot load is tried again when it is needed. */
+    private void prepare(Replica replica, Runnable loading) {
+        try {
+            loading.run();
+        } catch (RuntimeException failure) {
+            environment()
+                    .publish(new ReplicaEvent.Behind(
+                            pool.site(),
+                            replica.place().toString(),
+                            RuntimeCode.REPLICA_LOAD_FAILED
+                                    .with(pool.name(replica.number()), failure)
+                                    .text()));
+        }
+    }
+
+    // ---- calls
+
+    /** Makes a call of the front. Methods that only read, and private ones, come without its lock. */
+    public @Nullable Object call(ReplicaMethod method, @Nullable Object[] arguments) throws Throwable {
+        if (method.isOfObject()) {
+            return invoke(primary, method, arguments);
+        }
+        UndoLog log = UndoLog.current();
+        if (log != null && lock.isHeldByCurrentThread()) {
+            return call(method, arguments, log);
+        }
+        Scope scope = method.attempts().open(front, null);
+        Object result;
+        try {
+            result = call(method, arguments, scope.log());
+        } catch (Throwable failure) {
+            scope.failed(failure);
+            throw failure;
+        }
+        scope.succeeded();
+        return result;
+    }
+
+    private @Nullable Object call(ReplicaMethod method, @Nullable Object[] arguments, @Nullable UndoLog log)
+            throws Throwable {
+        if (log == null || durable().state() != DurableObject.State.READY) {
+            return invoke(primary, method, arguments);
+        }
+        if (running != null) {
+            running.reentered();
+            return invoke(primary, method, arguments);
+        }
+        ReplicaCall call = new ReplicaCall(this, method, arguments, log);
+        running = call;
+        owedBytes -= COPIED_BYTES_PER_CALL;
+        try {
+            return call.run();
+        } finally {
+            running = null;
+        }
+    }
+
+    /** Runs the body on one replica, which stands for the front among arguments, as the front does for it as a result. */
+    @Nullable
+    Object invoke(Replica replica, ReplicaMethod method, @Nullable Object[] arguments) throws Throwable {
+        @Nullable Object[] own = arguments.clone();
+        for (int i = 0; i < own.length; i++) {
+            own[i] = own[i] == front ? replica.self() : own[i];
+        }
+        Object result = method.body().invoke(replica.self(), own);
+        return result == replica.self() ? front : result;
+    }
+
+    /** Has the primary and a standby change places. This thread has the locks of both. */
+    void exchange(Replica next) {
+        DurableObject first = primary.place();
+        first.exchange(next.place());
+        primary.place(next.place());
+        next.place(first);
+        primary = next;
+    }
+
+    // ---- state
+
+    /** Finds the hot standbys that do not have the state of the primary any more. */
+    void findStrays() {
+        boolean allOfThem = durable().unsaved().hasStrayed();
+        for (Replica each : all) {
+            if (each != primary && each.isInLine() && (allOfThem || hasStrayed(each.place()))) {
+                each.fallBehind();
+            }
+        }
+    }
+
+    private static boolean hasStrayed(DurableObject place) {
+        place.lock().lock();
+        try {
+            return place.unsaved().hasStrayed();
+        } finally {
+            place.lock().unlock();
+        }
+    }
+
+    /** Whether a copy of the state, or a replay of the journal, takes longer than a call should for a mere chance. */
+    boolean isLarge() {
+        return durable().unsaved().table().last()
+                        + durable().journal().calls()
+                        + durable().measures().changes()
+                > MANY;
+    }
+
+    /** Whether it is time to copy the state for standbys that are behind. */
+    boolean mayCopy() {
+        return votes || owedBytes <= 0;
+    }
+
+    /** A copy of the state of a replica, and of values that may refer to it. */
+    StateImage image(Replica replica, @Nullable Object... values) {
+        StateImage[] taken = new StateImage[1];
+        replica.apart(
+                () -> taken[0] = StateImage.of(replica.self(), replica.place().types(), values));
+        owedBytes = taken[0].bytes();
+        return taken[0];
+    }
+
+    StateImage birth() {
+        return Objects.requireNonNull(birth);
+    }
+
+    ValueCopier copier() {
+        return Objects.requireNonNull(copier);
+    }
+
+    @Nullable
+    HeldLocks changedBy() {
+        return changedBy;
+    }
+
+    void changedBy(@Nullable HeldLocks unit) {
+        changedBy = unit;
+    }
+
+    public Object front() {
+        return front;
+    }
+
+    public Replica primary() {
+        return primary;
+    }
+
+    /** The others, beginning with the one after the primary. */
+    public List<Replica> standbys() {
+        List<Replica> others = new ArrayList<>(all.size());
+        for (int i = 1; i < all.size(); i++) {
+            others.add(all.get((primary.number() + i) % all.size()));
+        }
+        return others;
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    DurableObject durable() {
+        return primary.place();
+    }
+
+    Environment environment() {
+        return durable().store().environment();
+    }
+
+    ReplicaPool pool() {
+        return pool;
+    }
+
+    boolean isHot() {
+        return standby == Standby.HOT;
+    }
+
+    boolean votes() {
+        return votes;
+    }
+}

@@ -1,0 +1,374 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.ReadGate;
+import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.durable.lifecycle.SharedObjects;
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateOwners;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.ReplicatedStore;
+import dev.reknit.runtime.store.ReplicatedStore.Outcome;
+import dev.reknit.runtime.store.SharedStore.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the runtime knows of an object that several processes have at the same time. Its journaled calls go to the {@link ReplicatedStore}, which has them made here, one after
+ * the other. Nothing else changes it: what another call has changed is taken back.
+ */
+public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
+    /** Who reads an object for these wants no answer from other machines. */
+    private static final Set<String> LOCAL = Set.of("toString()", "hashCode()", "equals(Object)");
+
+    private static final Set<String> LOCAL_NAMES = Set.of("toString", "hashCode", "equals");
+
+    private static final String REFUSED = "other machines have the object, too, and learn of @Journaled calls only;"
+            + " annotate the method with that";
+    private static final String CLOSED =
+            "it is on several machines, which make the call in one order, and nobody may wait for them with the object's monitor; take"
+                    + " synchronized off the method. If there is none, weave the class with this version of Reknit";
+
+    private final Object self;
+    private final InstanceLock lock;
+    private final Identity identity;
+    private final ReplicatedStore store;
+    private final Environment environment;
+    private final Journal journal;
+    private final StateTypes types;
+    private final OrderedCalls calls;
+    private final DurableClass type;
+    private final Member member;
+    private volatile ReplicaParts parts;
+
+    /** Whether a journaled call is being made. For whoever has the lock. */
+    private boolean making;
+
+    /** Why it is not used any more; null if it is. */
+    private volatile @Nullable String released;
+
+    private ReplicatedObject(
+            Object self, DurableClass type, Identity identity, ReplicatedStore store, Environment environment) {
+        this.self = self;
+        this.lock = InstanceLock.of(self);
+        this.identity = identity;
+        this.store = store;
+        this.environment = environment;
+        this.journal = new Journal(null, new LogIndex(), identity.name(), identity.key(), type.methods());
+        this.types = StateTypes.of(type.type().getClassLoader(), type.classes(), new Owners());
+        this.calls = new OrderedCalls(journal, types, (call, method, memory) -> {
+            checkInUse(method);
+            refuseWithinAnother(method);
+            return store.call(this, call, method, memory);
+        });
+        this.type = type;
+        this.member = SharedObjects.member(identity);
+        this.parts = new ReplicaParts(self, identity, types);
+        journal.close(CLOSED);
+    }
+
+    /**
+     * Takes up an object that was constructed.
+     *
+     * @throws IllegalStateException if there is one with its identity in this process, or its class cannot be replicated
+     */
+    public static void construct(
+            Object self, DurableClass type, Identity identity, ReplicatedStore store, Environment environment) {
+        if (!type.outboxes().isEmpty()) {
+            throw new IllegalStateException(type.type().getName() + " has an Outbox, which every machine would"
+                    + " deliver. Let the caller of the journaled method send its messages");
+        }
+        guardReads(type.type());
+        ReplicatedObject made = new ReplicatedObject(self, type, identity, store, environment);
+        made.lock.lock();
+        try {
+            made.lock.listener(made);
+            made.lock.refuse(REFUSED);
+        } finally {
+            made.lock.unlock();
+        }
+        store.join(made); // Without the lock, which the store takes within its own.
+    }
+
+    /** A method that has neither a scope nor a {@link ReadGate} would read what is old here. */
+    private static void guardReads(Class<?> type) {
+        for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+            boolean hasGate = ReadGate.switchOn(each);
+            List<Method> methods = List.of(each.getDeclaredMethods());
+            for (Method method : methods) {
+                int modifiers = method.getModifiers();
+                boolean isOpen = !Modifier.isStatic(modifiers)
+                        && !Modifier.isPrivate(modifiers)
+                        && !Modifier.isAbstract(modifiers)
+                        && (!hasGate || Modifier.isNative(modifiers))
+                        && !method.isSynthetic()
+                        && !LOCAL_NAMES.contains(method.getName())
+                        && !method.getName().startsWith(GuardedMethod.BODY_PREFIX);
+                String body = GuardedMethod.BODY_PREFIX + method.getName();
+                if (isOpen
+                        && methods.stream().noneMatch(other -> other.getName().equals(body))) {
+                    throw new IllegalStateException(type.getName() + " is to be on several machines, and its method "
+                            + method.getName() + " would not ask the others. See that " + each.getName()
+                            + " is @Checkpointed, and weave it with this version of Reknit");
+                }
+            }
+        }
+    }
+
+    /** That of an object; null if it is not replicated. */
+    public static @Nullable ReplicatedObject of(Object object) {
+        return InstanceLock.of(object).listener() instanceof ReplicatedObject replicated && replicated.self == object
+                ? replicated
+                : null;
+    }
+
+    /** References to durable objects: to this one they are the object itself. */
+    private final class Owners implements StateOwners {
+        @Override
+        public Object find(Class<?> type, @Nullable String key) {
+            if (type == self.getClass() && Objects.equals(key, identity.key())) {
+                return self;
+            }
+            throw new StateReadException(
+                    "it refers to a " + type.getName()
+                            + ", which is durable by itself and may be elsewhere; keep its key, and let the caller find the object");
+        }
+    }
+
+    public ReplicatedStore store() {
+        return store;
+    }
+
+    /** Gives up its identity. */
+    public void release() {
+        store.leave(this);
+        parts.keeper().retire();
+        String why = identity + " was released; construct another object, which has what the others have";
+        released = why;
+        lock.refuse(why);
+    }
+
+    /** A call on the other object may have to be made first, and cannot as long as this thread keeps its lock. */
+    private void refuseWithinAnother(String method) {
+        UndoLog log = UndoLog.current();
+        if (log != null && log.isWithin(ReplicatedObject.class)) {
+            throw new IllegalStateException(
+                    method + " of " + identity + " is called by a method of another object that is on"
+                            + " several machines, which keeps calls out that this one may have to wait for. Call both from outside");
+        }
+    }
+
+    private void checkInUse(String method) {
+        String why = released;
+        if (why != null) {
+            throw new IllegalStateException(method + " was not called: " + why);
+        }
+    }
+
+    // ---- for calls
+
+    @Override
+    public OrderedCalls ordered() {
+        return calls;
+    }
+
+    @Override
+    public void entering(Site site) {
+        checkInUse(site.toString());
+        if (JournalOwner.isInCall()) {
+            throw new IllegalStateException(
+                    site + " of " + identity + " is called by a journaled call on another object, which is made"
+                            + " again after a crash, when this one is another. Ask before that call, and pass the answer");
+        }
+        if (!LOCAL.contains(site.member())) {
+            refuseWithinAnother(site.toString());
+            store.awaitNewest(this, site.toString());
+        }
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return true;
+    }
+
+    @Override
+    public Journal journal() {
+        return journal;
+    }
+
+    @Override
+    public void beforeCall(UndoLog log, int from) {}
+
+    @Override
+    public long numberOf(Object argument, UndoLog log) {
+        return 0;
+    }
+
+    @Override
+    public void committed(UndoLog log, int from, boolean settled) {
+        if (making) {
+            parts.committed(log, from);
+        }
+    }
+
+    @Override
+    public boolean isChanged(UndoLog log, int from) {
+        return parts.isChanged(log, from);
+    }
+
+    @Override
+    public void settled() {}
+
+    @Override
+    public void takenBack() {}
+
+    /** What other calls create, such as a copy for their caller, is no part of the state. */
+    @Override
+    public @Nullable Keeper keeper() {
+        return making ? parts.keeper() : null;
+    }
+
+    @Override
+    public boolean isOf(Object object) {
+        return object == self;
+    }
+
+    @Override
+    public @Nullable String key() {
+        return identity.key();
+    }
+
+    @Override
+    public @Nullable String whyNotMade() {
+        return "it is on several machines";
+    }
+
+    // ---- for the store
+
+    @Override
+    public Member member() {
+        return member;
+    }
+
+    @Override
+    public List<String> formerNames() {
+        return type.formerNames();
+    }
+
+    @Override
+    public Outcome make(byte[] call, long millis) {
+        return locked(() -> {
+            lock.refuse(null);
+            making = true;
+            try {
+                return calls.run(self, call, millis, parts::watch);
+            } finally {
+                making = false;
+                lock.refuse(REFUSED);
+            }
+        });
+    }
+
+    @Override
+    public boolean isSpoiled() {
+        return parts.isSpoiled();
+    }
+
+    @Override
+    public void exclusively(Runnable task) {
+        boolean unused = locked(() -> {
+            task.run();
+            return true;
+        });
+    }
+
+    @Override
+    public boolean isDue(long made, long nanos) {
+        return (type.every() > 0 && made >= type.every())
+                || (type.intervalNanos() > 0 && nanos >= type.intervalNanos());
+    }
+
+    @Override
+    public byte[] save() {
+        return locked(() -> {
+            EncodedRecords records = new EncodedRecords();
+            return ReplicaImage.of(journal.hash(), parts.write(records), records, types)
+                    .bytes();
+        });
+    }
+
+    @Override
+    public void load(byte[] state) {
+        exclusively(() -> {
+            ReplicaImage image = ReplicaImage.read(state);
+            image.check(types);
+            GraphDecoding decoding = new GraphDecoding(types);
+            image.records().forEach(decoding::record);
+            parts.keeper().retire();
+            lock.refuse(null); // Methods with @AfterRecovery may write.
+            try {
+                decoding.fill(self, image.root());
+                Settling.recovered(self);
+            } finally {
+                lock.refuse(REFUSED);
+            }
+            parts = new ReplicaParts(self, identity, types);
+            parts.watchAll();
+            calls.goOnFrom(image.hash());
+        });
+    }
+
+    @Override
+    public byte @Nullable [] encode(@Nullable Object result) {
+        return calls.encode(result);
+    }
+
+    @Override
+    public @Nullable Object decode(byte[] result) {
+        return calls.decode(result);
+    }
+
+    /** Does something with the object's lock, as if this thread were in no call, and in the object's environment. */
+    private <T> T locked(Supplier<T> task) {
+        @Nullable Object[] result = new Object[1];
+        lock.lock();
+        // Binding one takes the short cuts from all guarded methods of the program.
+        try (Environment.Binding ignored = Environment.current() == environment ? null : environment.bind()) {
+            if (UndoLog.isOutside()) {
+                result[0] = task.get();
+            } else {
+                UndoLog.apart(() -> result[0] = task.get());
+            }
+            @SuppressWarnings("unchecked")
+            T typed = (T) result[0];
+            return typed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** {@code Inventory "main"}. */
+    @Override
+    public String toString() {
+        return identity.toString();
+    }
+}

@@ -1,0 +1,128 @@
+package dev.reknit.runtime.durable.restore;
+
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.StoreBackups;
+import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreView;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that backups have of a store, from the last backup before a moment on.
+ *
+ * @param view of all of them
+ */
+public record Archive(BackupRepository.StoreState state, StoreView view, Moment moment) implements AutoCloseable {
+
+    /**
+     * Finds those up to the moment; for a time behind the newest backup, that one.
+     *
+     * @throws StoreException if the backups do not have them
+     */
+    public static Archive until(BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys) {
+        List<Backup> all = StoreBackups.of(backups, source);
+        BackupRepository.StoreState state = backups.findStore(source, moment::isBefore, moment::isBehind);
+        if (state == null && moment.isTime() && !all.isEmpty() && all.stream().noneMatch(moment::isBehind)) {
+            state = backups.findStore(source, moment::isBefore, all.get(all.size() - 1)::equals);
+        }
+        if (state == null) {
+            throw StoreBackups.nowhere(
+                    backups,
+                    source,
+                    moment,
+                    all.isEmpty()
+                            ? "there is no backup of it"
+                            : "they do not have all of the log from the last backup before it up to it");
+        }
+        return of(state, moment, keys);
+    }
+
+    /** Finds those from which the log of a store goes on; null if a part of the log is in neither. */
+    public static @Nullable Archive before(
+            Store store, BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys)
+            throws IOException {
+        List<Backup> all = StoreBackups.of(backups, source);
+        for (int i = all.size() - 1; i >= 0 && all.get(i).position() + 1 >= store.first(); i--) {
+            BackupRepository.StoreState state = backups.findStore(source, moment::isBefore, all.get(i)::equals);
+            if (state == null) {
+                return null;
+            }
+            Archive archive = of(state, moment, keys);
+            if (archive.leadsTo(store)) {
+                return archive;
+            }
+            archive.close();
+            if (moment.isBefore(all.get(i))) {
+                return null;
+            }
+        }
+        return null;
+    }
+
+    private static Archive of(BackupRepository.StoreState state, Moment moment, @Nullable KeyProvider keys) {
+        StoreView view = StoreView.of(state.history(), keys);
+        Flaw flaw = view.flaw();
+        if (flaw != null && flaw.kind() == Flaw.Kind.DAMAGED) {
+            throw new StoreCorruptException(view.toString(), flaw);
+        }
+        return new Archive(state, view, moment);
+    }
+
+    /** A store that was restored, or begun anew, has other records at the same positions. */
+    private boolean leadsTo(Store store) {
+        long from = Math.max(store.first(), view.first());
+        if (store.durable() < view.durable() || from > view.durable()) {
+            return store.durable() >= view.durable();
+        }
+        // Only what the store has is compared, since it may have erased some. Restores change what it tells of
+        // checkpoints.
+        BitSet compared = new BitSet();
+        CRC32C there = new CRC32C();
+        CRC32C here = new CRC32C();
+        store.read(from, (position, type, data) -> {
+            if (position <= view.durable()
+                    && type != RecordType.OBJECTS
+                    && !(type == RecordType.COMMIT && CommitRecord.read(data).has(CommitRecord.PARTLY_ERASED))) {
+                compared.set(Math.toIntExact(position - from));
+                there.update(data);
+            }
+        });
+        view.read(from, (position, type, data) -> {
+            if (compared.get(Math.toIntExact(position - from))) {
+                here.update(data);
+            }
+        });
+        return here.getValue() == there.getValue();
+    }
+
+    /** The last position of the backup before the moment. */
+    public long from() {
+        Backup base = state.base();
+        return base == null ? 0 : base.position();
+    }
+
+    /** Reads them, and those of a store that goes on from them; null for none. */
+    public Timeline timeline(@Nullable Store following) throws IOException {
+        return new Timeline(
+                following == null ? List.of(view) : List.of(view, following),
+                moment,
+                Set.copyOf(state.files().list()),
+                from());
+    }
+
+    @Override
+    public void close() throws IOException {
+        state.files().close();
+    }
+}

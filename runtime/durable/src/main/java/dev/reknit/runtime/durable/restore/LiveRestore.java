@@ -1,0 +1,202 @@
+package dev.reknit.runtime.durable.restore;
+
+import dev.reknit.Durability;
+import dev.reknit.runtime.durable.BackupSchedule;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.RestorePoint;
+import dev.reknit.runtime.durable.RestorePoints;
+import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.Nanos;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Takes an object and its partners back while they are alive. Run by the thread that writes checkpoints, so that no file comes or goes meanwhile.
+ * Who the partners are is certain only while all of them are locked: so it locks those that it knows of, looks, and begins again if there are more.
+ */
+public final class LiveRestore {
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long LOOK_MILLIS = 50;
+
+    private final DurableObject first;
+    private final DurableStore store;
+    private final Moment moment;
+    private final Map<Identity, Alive> known = new LinkedHashMap<>();
+
+    /** Keeps an object from being collected. */
+    private record Alive(DurableObject durable, Object front) {}
+
+    public LiveRestore(DurableObject first, Moment moment) {
+        this.first = first;
+        this.store = first.store();
+        this.moment = moment;
+        known.put(first.identity(), new Alive(first, Objects.requireNonNull(first.front())));
+    }
+
+    public RestorePoints.Restored run() {
+        while (true) {
+            List<DurableObject> locked = lock();
+            try {
+                for (DurableObject each : locked) {
+                    if (each.state() != DurableObject.State.READY
+                            || store.store().failure() != null) {
+                        throw Timeline.refused(
+                                first,
+                                each + " is not being saved: it was released or not recovered, or its store has ended");
+                    }
+                    store.store().awaitDurable(each.log().last());
+                }
+                List<PastState> states = find();
+                if (known.size() == locked.size()) {
+                    return apply(states);
+                }
+            } finally {
+                locked.forEach(each -> each.lock().unlock());
+            }
+        }
+    }
+
+    /** Waits for one only, and holds none meanwhile: a unit may take them in any order. */
+    private List<DurableObject> lock() {
+        List<DurableObject> order =
+                new ArrayList<>(known.values().stream().map(Alive::durable).toList());
+        for (long begun = System.nanoTime(); System.nanoTime() - begun < PATIENCE_NANOS; ) {
+            int taken = 0;
+            while (taken < order.size() && tryLock(order.get(taken), taken == 0 ? LOOK_MILLIS : 0)) {
+                taken++;
+            }
+            if (taken == order.size()) {
+                return order;
+            }
+            order.subList(0, taken).forEach(each -> each.lock().unlock());
+            Collections.rotate(order, -taken);
+        }
+        throw Timeline.refused(
+                first,
+                "calls have kept " + order.get(0) + " busy for " + Nanos.text(PATIENCE_NANOS)
+                        + ". Try again when they have ended");
+    }
+
+    private static boolean tryLock(DurableObject durable, long millis) {
+        try {
+            if (!durable.lock().tryLock(millis, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        if (durable.isSettled()) {
+            return true;
+        }
+        durable.lock().unlock();
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        return false;
+    }
+
+    /** Looks in the store, then in its backups. */
+    private List<PastState> find() {
+        Timeline own = new Timeline(List.of(store.store()), moment, Set.of(), 0);
+        List<Recipe> recipes = own.withPartners(first.identity());
+        BackupSchedule schedule = store.backups();
+        if (schedule == null || recipes.stream().allMatch(this::isThere)) {
+            return load(own, recipes);
+        }
+        return schedule.using(backups -> {
+            try (Archive archive = Archive.before(
+                    store.store(), backups, String.valueOf(store.store().files()), moment, schedule.keys())) {
+                Timeline all = archive == null ? own : archive.timeline(store.store());
+                return load(all, all.withPartners(first.identity()));
+            } catch (IOException e) {
+                throw StoreException.on("Cannot read the backups in " + backups, e);
+            }
+        });
+    }
+
+    private boolean isThere(Recipe recipe) {
+        boolean isPoint = !moment.isTime() && recipe.object().identity().equals(first.identity());
+        return recipe.hasCheckpoint()
+                && recipe.isKnown()
+                && recipe.isCertain()
+                && (!isPoint || recipe.position() == moment.position());
+    }
+
+    private List<PastState> load(Timeline timeline, List<Recipe> recipes) {
+        if (!isThere(recipes.get(0))) {
+            throw Timeline.refused(
+                    first,
+                    "it has no checkpoint for " + moment.time()
+                            + ". RestorePoints.of says which it has; more are kept with @Checkpointed(keep) or backup.every");
+        }
+        List<Identity> absent = new ArrayList<>();
+        for (Recipe each : recipes) {
+            Identity identity = each.object().identity();
+            if (!isThere(each)) {
+                throw Timeline.refused(
+                        first,
+                        "its partner " + identity + " has no checkpoint before their atomic unit at position "
+                                + (each.last() + 1)
+                                + ". Choose a later moment, or stop the program and use reknit restore");
+            }
+            DurableObject durable = store.claims().alive(identity);
+            Object self = durable == null ? null : durable.front();
+            if (durable == null || self == null) {
+                absent.add(identity);
+            } else {
+                known.putIfAbsent(identity, new Alive(durable, self));
+            }
+        }
+        if (!absent.isEmpty()) {
+            throw Timeline.refused(
+                    first,
+                    "its partners in atomic units have to go back with it. Construct them first, and keep them: "
+                            + StoreRestore.some(absent));
+        }
+        return timeline.load(recipes);
+    }
+
+    private RestorePoints.Restored apply(List<PastState> states) {
+        List<Identity> identities =
+                states.stream().map(each -> each.object().identity()).toList();
+        List<RestoredObject> objects = identities.stream()
+                .map(each -> new RestoredObject(
+                        Objects.requireNonNull(known.get(each)).durable()))
+                .toList();
+        objects.forEach(RestoredObject::savePresent);
+        RestorePoint undo = new RestorePoint(Instant.now(), first.log().last());
+        long position;
+        try {
+            for (int i = 0; i < states.size(); i++) {
+                objects.get(i).become(states.get(i));
+            }
+            UnitRecord unit = ObjectImport.restoring(
+                    objects.stream().map(RestoredObject::prepare).toList());
+            position = store.store().append(RecordType.UNIT, unit::write, Durability.ASYNC);
+            store.index().unit(position, unit);
+        } catch (RuntimeException | Error failure) {
+            objects.forEach(each -> each.takeBack(failure));
+            throw new StoreException(first + " was not restored: " + failure.getMessage(), failure);
+        }
+        objects.forEach(RestoredObject::keep);
+        store.store().awaitDurable(position);
+        store.report(StoreCode.RESTORE_COMPLETED, store, moment.time(), StoreRestore.some(identities), undo);
+        return new RestorePoints.Restored(identities, undo);
+    }
+}

@@ -1,0 +1,240 @@
+package dev.reknit.runtime.durable.restore;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.lifecycle.Recovery;
+import dev.reknit.runtime.store.Snapshot;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Where a {@link Timeline} has the states of one object. Finds, by the rules of {@link Recovery}, of which of them its state at a moment is made. */
+public final class ObjectHistory {
+    private Identity identity;
+    private final Set<Identity> names = new HashSet<>();
+    private final NavigableSet<Long> numbers = new TreeSet<>();
+    private final NavigableSet<Long> births = new TreeSet<>();
+    private final NavigableSet<Long> ends = new TreeSet<>();
+    private final NavigableMap<Long, StoredCheckpoint> files = new TreeMap<>();
+
+    /** All by their positions; checkpoints by where they end. */
+    private final NavigableMap<Long, Logged> logged = new TreeMap<>();
+
+    private final NavigableMap<Long, CheckpointDirectory.Entry> entries = new TreeMap<>();
+    private final NavigableMap<Long, Long> aborted = new TreeMap<>();
+
+    /**
+     * A checkpoint in the log, from one position to another.
+     *
+     * @param base as its header has it
+     * @param counts from which position on; never, as long as its unit is not decided
+     */
+    record Logged(long first, long last, long base, boolean isCopy, long counts) {}
+
+    /**
+     * What a state is made of: files, then checkpoints in the log, then the calls behind a position up to the last one.
+     *
+     * @param isKnown false if a checkpoint is missing without which it cannot be told
+     * @param isCertain false if one is missing that may have had changes besides journaled calls
+     * @param exists whether anything had been saved of the object
+     */
+    public record Recipe(
+            ObjectHistory object,
+            List<StoredCheckpoint> files,
+            List<Logged> logged,
+            long position,
+            long last,
+            boolean isKnown,
+            boolean isCertain,
+            boolean exists) {
+        boolean hasCheckpoint() {
+            return !files.isEmpty() || !logged.isEmpty();
+        }
+    }
+
+    ObjectHistory(Identity identity) {
+        this.identity = identity;
+        names.add(identity);
+    }
+
+    /** What it was called last. */
+    public Identity identity() {
+        return identity;
+    }
+
+    Set<Identity> names() {
+        return names;
+    }
+
+    /** Those that it had in the log. */
+    NavigableSet<Long> numbers() {
+        return numbers;
+    }
+
+    void born(long position) {
+        births.add(position);
+    }
+
+    void add(StoredCheckpoint file) {
+        files.put(file.number(), file);
+    }
+
+    void add(Logged checkpoint) {
+        logged.put(checkpoint.last(), checkpoint);
+    }
+
+    void decided(long checkpoint, long position) {
+        logged.computeIfPresent(
+                checkpoint,
+                (last, it) -> new Logged(it.first(), last, it.base(), false, Math.min(position, it.counts())));
+    }
+
+    void aborted(long entry, long mark) {
+        aborted.put(entry, mark);
+    }
+
+    /** Takes an entry of the directory; null if the object was given up. */
+    void entered(long position, CheckpointDirectory.@Nullable Entry entry) {
+        if (entry == null) {
+            ends.add(position);
+        } else {
+            entries.put(position, entry);
+        }
+    }
+
+    /** Goes on under the name of another, which has nothing older. */
+    void goOnAs(ObjectHistory renamed) {
+        identity = renamed.identity;
+        names.addAll(renamed.names);
+        numbers.addAll(renamed.numbers);
+        files.putAll(renamed.files);
+        logged.putAll(renamed.logged);
+        entries.putAll(renamed.entries);
+        aborted.putAll(renamed.aborted);
+        births.addAll(renamed.births);
+        ends.addAll(renamed.ends);
+    }
+
+    /** Its checkpoints in files that are of nobody at a position, since it was given up before. */
+    public List<StoredCheckpoint> obsoleteAt(long last) {
+        return files.values().stream()
+                .filter(each -> each.position() < beginning(last))
+                .toList();
+    }
+
+    private long beginning(long last) {
+        return Objects.requireNonNullElse(ends.floor(last), 0L);
+    }
+
+    /**
+     * Finds its state.
+     *
+     * @param last the last position that counts
+     * @param counts whether a file is of no later moment
+     * @param logFrom where the log begins
+     */
+    Recipe at(long last, Predicate<Snapshot> counts, long logFrom) {
+        long from = beginning(last);
+        List<StoredCheckpoint> chain = chain(from, last, counts);
+        long position = chain.isEmpty() ? from : chain.get(chain.size() - 1).position();
+        boolean isKnown = !chain.isEmpty() || hasBeginning(from, logFrom);
+        long certainUntil = position;
+        List<Logged> used = new ArrayList<>();
+        for (Logged each : logged.subMap(position, false, last, true).values()) {
+            if (each.counts() > last || !isTrue(each.last(), last)) {
+                continue;
+            }
+            if (each.base() == 0) {
+                used.clear();
+                certainUntil = each.last();
+                isKnown = true;
+            } else if (each.base() > position) {
+                isKnown = false;
+            }
+            used.add(each);
+            position = each.last();
+        }
+        boolean exists = position > from
+                || !births.subSet(from, true, last, true).isEmpty()
+                || !entries.subMap(from, true, last, true).isEmpty();
+        long newestFile = chain.isEmpty() ? 0 : chain.get(chain.size() - 1).number();
+        return new Recipe(
+                this,
+                chain,
+                used,
+                position,
+                last,
+                isKnown,
+                missesNoFile(newestFile, certainUntil, last, counts),
+                exists);
+    }
+
+    /** The newest file that counts, behind those that it builds on. */
+    private List<StoredCheckpoint> chain(long from, long last, Predicate<Snapshot> counts) {
+        for (StoredCheckpoint newest : files.descendingMap().values()) {
+            if (newest.position() >= from
+                    && newest.position() <= last
+                    && counts.test(newest.snapshot())
+                    && isTrue(newest.position(), last)) {
+                Deque<StoredCheckpoint> chain = new ArrayDeque<>();
+                for (StoredCheckpoint each = newest;
+                        each != null && each.position() >= from;
+                        each = files.get(each.header().base())) {
+                    chain.push(each);
+                }
+                if (chain.element().header().isFull()) {
+                    return List.copyOf(chain);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private boolean isTrue(long position, long last) {
+        return aborted.headMap(position, true).values().stream().noneMatch(mark -> mark > position && mark <= last);
+    }
+
+    private boolean hasBeginning(long from, long logFrom) {
+        return from > 0
+                || logFrom == 1
+                || (!births.isEmpty()
+                        && (entries.isEmpty()
+                                || births.contains(
+                                        entries.firstEntry().getValue().number())));
+    }
+
+    /** Whether each file that the log tells of between two positions has its copy there, or is known to be of a later moment. */
+    private boolean missesNoFile(long newestFile, long after, long last, Predicate<Snapshot> counts) {
+        Map.Entry<Long, CheckpointDirectory.Entry> before = entries.floorEntry(after);
+        long newest =
+                Math.max(newestFile, before == null ? 0 : before.getValue().newest());
+        long since = before == null ? 0 : before.getKey();
+        for (Map.Entry<Long, CheckpointDirectory.Entry> each :
+                entries.subMap(after, false, last, true).entrySet()) {
+            long number = each.getValue().newest();
+            StoredCheckpoint file = files.get(number);
+            if (number > newest
+                    && (file == null || counts.test(file.snapshot()))
+                    && logged.subMap(since, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
+                return false;
+            }
+            if (number > newest) { // Others repeat what was said, since the log is cut off there.
+                newest = number;
+                since = each.getKey();
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,218 @@
+package dev.reknit.runtime.durable.restore;
+
+import dev.reknit.Durability;
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.StoreBackups.Moment;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.CheckpointStamp;
+import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.JournaledMethods;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.UnfinishedRestore;
+import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes past states of objects into a store that nobody has open. Each object is given up, and begins again in the log with its checkpoint and
+ * the calls behind that, which the next program runs. A unit before them has the time and binds them together; one behind them says that all is there.
+ * Only then are the files of the old states deleted, so whoever does it again after a crash finds what the first one found, or nothing left to write.
+ */
+public final class ObjectImport {
+    private static final String BEGINS = "reknit.restore";
+    private static final String ENDS = "reknit.restored";
+    private static final Moment NOW = new Moment(Instant.MAX, Long.MAX_VALUE);
+    private static final JournaledMethods NO_METHODS = JournaledMethods.of(MethodHandles.lookup());
+
+    private final UnfinishedRestore folder;
+    private final @Nullable KeyProvider keys;
+    private final Moment moment;
+
+    /** Of one that was interrupted: where the log ended before it, and what it was to do. */
+    private final long begunAt;
+
+    private final @Nullable String begun;
+
+    public ObjectImport(UnfinishedRestore folder, @Nullable KeyProvider keys, Moment moment) throws IOException {
+        this.folder = folder;
+        this.keys = keys;
+        this.moment = moment;
+        String note = folder.note();
+        if (note != null && note.isEmpty()) {
+            throw interrupted("the whole store");
+        }
+        begunAt = note == null ? 0 : Long.parseLong(note.substring(0, note.indexOf(' ')));
+        begun = note == null ? null : note.substring(note.indexOf(' ') + 1);
+    }
+
+    /** Whether all that is there is of an import that was interrupted. */
+    public boolean wasNew() {
+        return begun != null && begunAt == 0;
+    }
+
+    /** Ends one that was interrupted when the log had all; gives its object, or nothing if there is no such one. */
+    public List<Identity> finishWritten(Predicate<Identity> wanted) throws IOException {
+        if (begun == null) {
+            return List.of();
+        }
+        List<Identity> found;
+        try (FolderStore store = FolderStore.open(folder, StoreFiles.settings(folder, keys))) {
+            AtomicBoolean isWritten = new AtomicBoolean();
+            store.read(
+                    Math.max(store.first(), begunAt),
+                    (position, type, data) -> isWritten.set(position > begunAt
+                            && type == RecordType.UNIT
+                            && UnitRecord.read(data).method().equals(ENDS)));
+            if (!isWritten.get()) {
+                return List.of();
+            }
+            found = now(store).objects().stream()
+                    .map(ObjectHistory::identity)
+                    .filter(wanted.and(each -> task(each).equals(begun)))
+                    .toList();
+            if (found.isEmpty()) {
+                throw interrupted(begun);
+            }
+            deleteObsolete(store);
+        }
+        folder.finish();
+        return found;
+    }
+
+    /** Writes the state of an object, and behind it those of its partners. */
+    public void write(List<PastState> states, FolderStoreSettings settings, boolean isNew) throws IOException {
+        String task = task(states.get(0).object().identity());
+        if (isNew) {
+            folder.begin("0 " + task);
+            folder.clear();
+        } else if (begun != null && !begun.equals(task)) {
+            throw interrupted(begun);
+        }
+        try (FolderStore store = FolderStore.open(folder, settings)) {
+            if (!isNew) {
+                folder.begin(Math.max(1, store.durable()) + " " + task);
+            }
+            unit(
+                    store,
+                    BEGINS,
+                    states.stream()
+                            .filter(each -> !isNew && !each.object().numbers().isEmpty())
+                            .map(each ->
+                                    new UnitRecord.Part(each.object().numbers().last(), 0))
+                            .toList());
+            states.forEach(each -> write(store, each));
+            unit(store, ENDS, List.of());
+            deleteObsolete(store);
+        }
+        folder.finish();
+    }
+
+    private String task(Identity object) {
+        return object + " at " + (moment.isTime() ? moment.time() : "position " + moment.position());
+    }
+
+    private StoreException interrupted(String task) {
+        return Timeline.refused(
+                "The object", "a restore of " + task + " into " + folder + " was interrupted. Run that again first");
+    }
+
+    private static void unit(Store store, String name, List<UnitRecord.Part> parts) {
+        long unused = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
+    }
+
+    /** The record that binds objects which were restored together. */
+    static UnitRecord restoring(List<UnitRecord.Part> parts) {
+        return unit(BEGINS, parts);
+    }
+
+    private static UnitRecord unit(String name, List<UnitRecord.Part> parts) {
+        return new UnitRecord(
+                UnitRecord.Kind.DECIDED, new UUID(0, 0), System.currentTimeMillis(), name, List.of(), parts);
+    }
+
+    private static void write(Store store, PastState state) {
+        Identity identity = state.object().identity();
+        CheckpointDirectory.giveUp(store, List.copyOf(state.object().names()));
+        Journal journal = new Journal(store, new LogIndex(), identity.name(), identity.key(), NO_METHODS);
+        long number = journal.declared();
+        CheckpointHeader old = state.header();
+        if (old != null) {
+            checkpoint(
+                    store,
+                    journal,
+                    new CheckpointHeader(identity, number, old.hash(), old.root(), 0, false, 0, 0),
+                    state);
+        }
+        Map<Long, Long> moved = new HashMap<>();
+        state.calls((position, type, data) -> {
+            data.position(Long.BYTES);
+            if (type != RecordType.ABORT) {
+                moved.put(
+                        position,
+                        store.append(
+                                type,
+                                to -> copy(type, data.duplicate(), identity, to.putLong(number)),
+                                Durability.ASYNC));
+                return;
+            }
+            Long call = moved.get(data.getLong());
+            if (call != null) {
+                journal.abort(call);
+            }
+        });
+    }
+
+    /** In a file and in the log, as a store does whose log is backed up. */
+    private static void checkpoint(Store store, Journal journal, CheckpointHeader header, PastState state) {
+        List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
+        List<byte[]> records = new ArrayList<>(List.of(CheckpointStamp.now(true).behind(header)));
+        state.values((type, bytes) -> {
+            types.add(type);
+            records.add(bytes);
+        });
+        store.writeSnapshot(journal.checkpoint(types, records, false), file -> {
+            file.add(CheckpointHeader.TYPE, header::write);
+            state.values((type, bytes) -> file.add(type, to -> to.put(bytes)));
+        });
+    }
+
+    /** Copies what follows the number of the object. A declaration may have a name that it has no more. */
+    private static void copy(int type, ByteBuffer from, Identity identity, ByteBuffer to) {
+        if (type == RecordType.DECLARATION) {
+            to.put(from.get());
+            String unused = Identity.text(from);
+            Identity.putText(to, identity.name());
+        }
+        to.put(from);
+    }
+
+    private static void deleteObsolete(Store store) {
+        now(store)
+                .objects()
+                .forEach(object ->
+                        object.obsoleteAt(store.durable()).forEach(each -> store.deleteSnapshot(each.snapshot())));
+    }
+
+    private static Timeline now(Store store) {
+        return new Timeline(List.of(store), NOW, Set.of(), 0);
+    }
+}

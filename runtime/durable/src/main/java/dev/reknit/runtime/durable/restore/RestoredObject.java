@@ -1,0 +1,153 @@
+package dev.reknit.runtime.durable.restore;
+
+import dev.reknit.OnDivergence;
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.changes.UnsavedState;
+import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
+import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.Recovery;
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.runtime.journal.ReplayListener;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** One object in a {@link LiveRestore}, which has its lock and calls the methods in their order. */
+final class RestoredObject implements ReplayListener {
+    private final DurableObject durable;
+    private final Object self;
+    private final UnsavedState unsaved;
+    private final List<Runnable> outboxes = new ArrayList<>();
+    private @Nullable EncodedCheckpoint present;
+    private @Nullable EncodedCheckpoint past;
+    private long position;
+
+    RestoredObject(DurableObject durable) {
+        this.durable = durable;
+        this.self = Objects.requireNonNull(durable.object());
+        this.unsaved = durable.unsaved();
+    }
+
+    /** Writes all that it holds now to the log, by which the restore can be undone. */
+    void savePresent() {
+        EncodedCheckpoint taken = takeAll();
+        try {
+            position = LoggedCheckpoints.append(durable, taken, false);
+        } catch (Throwable failure) {
+            unsaved.putBack(taken);
+            throw failure;
+        }
+        unsaved.keep(taken, position);
+        present = taken;
+        durable.type()
+                .outboxes()
+                .keySet()
+                .forEach(each -> durable.type().outbox(self, each).queues().forEach(this::spare));
+    }
+
+    private EncodedCheckpoint takeAll() {
+        unsaved.renewed();
+        return unsaved.takeForLog();
+    }
+
+    /** What was delivered is not sent again, and what was promised still is. */
+    private <T> void spare(Queue<T> messages) {
+        List<T> now = List.copyOf(messages);
+        outboxes.add(() -> {
+            messages.clear();
+            messages.addAll(now);
+        });
+    }
+
+    /** With the monitor, since calls that are run again may take it, and nobody is to get in between them. */
+    void become(PastState state) {
+        CheckpointHeader header = Objects.requireNonNull(state.header());
+        GraphDecoding decoding = new GraphDecoding(durable.types());
+        state.values(decoding::record);
+        synchronized (self) {
+            decoding.fill(self, header.root());
+            durable.journal().replay(self, state::calls, header.hash(), durable.types(), decoding::find, this);
+            outboxes.forEach(Runnable::run);
+            settle();
+        }
+    }
+
+    /** As in a recovery, no journaled call can be made: it would stand in the log before the state that it met. */
+    private void settle() {
+        durable.journal().close("it is being restored");
+        try {
+            Settling.recovered(self);
+        } finally {
+            durable.journal().open();
+        }
+    }
+
+    /** Writes what it has become, which counts when the unit is in the log. */
+    UnitRecord.Part prepare() {
+        EncodedCheckpoint taken = takeAll();
+        past = taken;
+        position = LoggedCheckpoints.append(durable, taken, true);
+        return new UnitRecord.Part(durable.log().number(), position);
+    }
+
+    void keep() {
+        unsaved.keep(Objects.requireNonNull(past), position);
+        durable.changedByUnit();
+    }
+
+    /** Has it be what it was. If that fails, too, it is closed: the log has what it was. */
+    void takeBack(Throwable why) {
+        try {
+            if (past != null) {
+                unsaved.putBack(past);
+            }
+            EncodedCheckpoint taken = Objects.requireNonNull(present);
+            GraphDecoding decoding = new GraphDecoding(durable.types());
+            taken.records().forEach(decoding::record);
+            decoding.fill(self, taken.root());
+            settle();
+            unsaved.renewed();
+        } catch (RuntimeException | Error also) {
+            why.addSuppressed(also);
+            durable.doubt(
+                    "a restore of it has failed halfway. Start the program again, which finds it as it was before");
+        }
+    }
+
+    @Override
+    public void progress(long done) {}
+
+    @Override
+    public void diverged(long at, String method) {
+        durable.store()
+                .environment()
+                .publish(new RecoveryEvent.Diverged(
+                        durable.toString(), durable.store().toString(), at, method));
+        if (durable.type().onDivergence() == OnDivergence.REFUSE) {
+            throw new StoreException(
+                    method + " of " + durable + ", at position " + at
+                            + " of the log, does something else than at first. Choose a checkpoint",
+                    null);
+        }
+    }
+
+    @Override
+    public void uncompared(long at, String method) {
+        Recovery.tellUncompared(durable, at, method);
+    }
+
+    @Override
+    public boolean isGivenUp(long at) {
+        return false;
+    }
+
+    @Override
+    public void givenUp(long at, String method, Throwable failure) {}
+}

@@ -1,0 +1,82 @@
+package dev.reknit.runtime.journal.commands;
+
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.Region;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What stands before the arguments in the record of a call.
+ *
+ * @param object the number of the object
+ * @param method the number of the method in the object's last declaration before
+ * @param millis when it was called, in ms since 1970-01-01T00:00Z
+ * @param nanos the same by {@link System#nanoTime}
+ * @param seed of what the call drew by chance
+ * @param before a hash of what the journaled calls on the object before this one did
+ * @param after the same with this one; {@code before} where that was not known yet
+ * @param collections a hash of how this one changed collections; 0 for unknown
+ * @param returned whether the call had returned when the entry was written
+ * @param secret from which the call's UUIDs are derived; null if the entry has none
+ */
+public record Entry(
+        long object,
+        int method,
+        long millis,
+        long nanos,
+        long seed,
+        long before,
+        long after,
+        int collections,
+        boolean returned,
+        @Nullable UuidSecret secret) {
+    /** How long one is in a record of {@link RecordType#RETURNED}, without its secret. */
+    public static final int BYTES = 2 * Integer.BYTES + 6 * Long.BYTES;
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    /** Writes one at the beginning of an array, as {@link #read} takes it. The caller appends the secret. */
+    public static void write(
+            byte[] to, long object, int method, RecordedInputs moment, long before, long after, int collections) {
+        LONGS.set(to, 0, object);
+        INTS.set(to, 8, moment.secretIfUsed() == null ? method : method | RecordType.SECRET_FLAG);
+        LONGS.set(to, 12, moment.millis());
+        LONGS.set(to, 20, moment.nanos());
+        LONGS.set(to, 28, moment.seed());
+        LONGS.set(to, 36, before);
+        LONGS.set(to, 44, after);
+        INTS.set(to, 52, collections);
+    }
+
+    static Entry read(int type, ByteBuffer from) {
+        boolean returned = type == RecordType.RETURNED;
+        long object = from.getLong();
+        int method = from.getInt();
+        long millis = from.getLong();
+        long nanos = from.getLong();
+        long seed = from.getLong();
+        long before = from.getLong();
+        long after = returned ? from.getLong() : before;
+        int collections = returned ? from.getInt() : 0;
+        UuidSecret secret = (method & RecordType.SECRET_FLAG) == 0 ? null : UuidSecret.read(from);
+        return new Entry(
+                object,
+                method & ~RecordType.SECRET_FLAG,
+                millis,
+                nanos,
+                seed,
+                before,
+                after,
+                collections,
+                returned,
+                secret);
+    }
+
+    RecordedInputs moment(@Nullable Region region) {
+        return new RecordedInputs(millis, nanos, seed, secret, region);
+    }
+}

@@ -1,0 +1,191 @@
+package dev.reknit.runtime.journal.commands;
+
+import dev.reknit.runtime.journal.Region;
+import dev.reknit.runtime.state.Digest;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a journaled call knows of time and chance: what its entry has, so that it knows the same when it is run again. Time stands still during
+ * the call, but {@link #nanoTime} rises by a microsecond each time, so that loops which wait for it end. Random numbers come from the
+ * entry's seed. UUIDs come from a {@link UuidSecret}, which is generated only when the call asks for one. For one thread.
+ */
+public final class RecordedInputs {
+    private static final long STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(1);
+
+    /** Of one moment of this process, so that the one tells the other. */
+    private static final long START_MILLIS = System.currentTimeMillis();
+
+    private static final long START_NANOS = System.nanoTime();
+
+    private long millis;
+
+    /** As somebody has read it who asked first, or as the log has it. */
+    private long nanos;
+
+    private boolean hasNanos;
+    private long seed;
+
+    /** Null until somebody asks, unless the log has it. */
+    private @Nullable Region region;
+
+    /** The one that this repeats, which has to know if it is asked where it is; null if none. */
+    private @Nullable RecordedInputs first;
+
+    private long readings;
+    private @Nullable RandomGenerator numbers;
+    private long seeds;
+
+    /** The inputs of the enclosing call, from whose secret this one's is derived; null if there is none. */
+    private @Nullable RecordedInputs outer;
+
+    private long indexInOuter;
+
+    /** Whether these are the inputs of a new, outermost call. Only those may generate a secret. */
+    private boolean original;
+
+    private @Nullable UuidSecret secret;
+    private long uuids;
+
+    /** Replays the UUIDs of an entry without a secret, as releases before format 4 generated them. */
+    private @Nullable RandomGenerator legacyUuids;
+
+    /** Now, in this place. */
+    public RecordedInputs(long seed) {
+        this.millis = System.currentTimeMillis();
+        this.seed = seed;
+        this.original = true;
+    }
+
+    /** Becomes those of the next call: now, in this place. */
+    public RecordedInputs renew(long nextSeed) {
+        millis = System.currentTimeMillis();
+        seed = nextSeed;
+        hasNanos = false;
+        region = null;
+        readings = 0;
+        numbers = null;
+        secret = null;
+        uuids = 0;
+        seeds = 0;
+        return this;
+    }
+
+    /**
+     * A moment that the log has.
+     *
+     * @param millis since 1970-01-01T00:00Z
+     * @param nanos as {@link System#nanoTime} had it
+     * @param secret null if the entry has none
+     * @param region where it is; null for where this process is when somebody asks first
+     */
+    public RecordedInputs(long millis, long nanos, long seed, @Nullable UuidSecret secret, @Nullable Region region) {
+        this.millis = millis;
+        this.nanos = nanos;
+        this.hasNanos = true;
+        this.seed = seed;
+        this.secret = secret;
+        this.region = region;
+    }
+
+    /** The same time and chance from their beginning, for another replica. */
+    public RecordedInputs again() {
+        RecordedInputs same = new RecordedInputs(millis, nanos(), seed, null, null);
+        same.first = this;
+        return same;
+    }
+
+    /** Those of a call within this one: the same time, and other chances each time. */
+    public RecordedInputs next() {
+        long index = seeds;
+        RecordedInputs nested = new RecordedInputs(millis, nanos(), nextSeed(), null, null);
+        nested.outer = this;
+        nested.indexInOuter = index;
+        return nested;
+    }
+
+    public long millis() {
+        return millis;
+    }
+
+    /** As {@link System#nanoTime} had it; to the millisecond if nobody has asked, since reading it takes longer than all else here. */
+    public long nanos() {
+        return hasNanos ? nanos : START_NANOS + TimeUnit.MILLISECONDS.toNanos(millis - START_MILLIS);
+    }
+
+    public long seed() {
+        return seed;
+    }
+
+    public Region region() {
+        Region known = region;
+        if (known == null) {
+            known = first == null ? Region.now() : first.region();
+            region = known;
+        }
+        return known;
+    }
+
+    /** The same; null if nobody has asked. */
+    public @Nullable Region regionIfAsked() {
+        return region;
+    }
+
+    public long nanoTime() {
+        if (!hasNanos) {
+            nanos = System.nanoTime();
+            hasNanos = true;
+        }
+        return nanos + STEP_NANOS * readings++;
+    }
+
+    /** Numbers; the same generator each time. */
+    public RandomGenerator numbers() {
+        RandomGenerator known = numbers;
+        if (known == null) {
+            known = new SplittableRandom(Digest.mix(seed, 1));
+            numbers = known;
+        }
+        return known;
+    }
+
+    /** A seed for a generator of the application's own; another each time. */
+    public long nextSeed() {
+        return Digest.mix(Digest.mix(seed, 2), seeds++);
+    }
+
+    /** A UUID of version 4. */
+    public UUID nextUuid() {
+        UuidSecret known = secret();
+        if (known != null) {
+            return known.uuid(uuids++);
+        }
+        if (legacyUuids == null) {
+            legacyUuids = new SplittableRandom(Digest.mix(seed, 3));
+        }
+        return UuidSecret.version4(legacyUuids.nextLong(), legacyUuids.nextLong());
+    }
+
+    /** Returns the secret that the entry has to record; null if no UUID depends on it. */
+    public @Nullable UuidSecret secretIfUsed() {
+        return secret;
+    }
+
+    private @Nullable UuidSecret secret() {
+        if (secret != null) {
+            return secret;
+        }
+        if (original) {
+            secret = UuidSecret.generate();
+        } else if (first != null) {
+            secret = first.secret();
+        } else if (outer != null) {
+            UuidSecret ofOuter = outer.secret();
+            secret = ofOuter == null ? null : ofOuter.nested(indexInOuter);
+        }
+        return secret;
+    }
+}

@@ -1,0 +1,295 @@
+package dev.reknit.runtime.journal.commands;
+
+import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
+import dev.reknit.runtime.journal.Identities;
+import dev.reknit.runtime.journal.Journal;
+import dev.reknit.runtime.journal.JournaledMethod;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.Region;
+import dev.reknit.runtime.journal.ReplayException;
+import dev.reknit.runtime.journal.ReplayListener;
+import dev.reknit.runtime.journal.ReplayResult;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the calls of one object again, in their order, without writing them. What the log says did not happen is passed over. Runs
+ * as often as one likes from the same state with the same outcome, so a crash in the middle does no harm.
+ */
+public final class Replay implements RecordReader {
+    private final Journal journal;
+    private final Object self;
+    private final LoggedObject logged;
+    private final long after;
+    private final ReplayListener listener;
+    private final StateTypes types;
+    private final LongFunction<@Nullable Object> objects;
+    private CallDecoding arguments;
+
+    /** By the numbers of the last declaration. */
+    private final List<EntryInvoker> runners = new ArrayList<>();
+
+    private byte[] bytes = new byte[1024];
+
+    /** Whether there was a declaration that does not build on another. There is one between each checkpoint and the next call. */
+    private boolean isDeclared;
+
+    private long done;
+    private long diverged;
+
+    /** The methods that have diverged. */
+    private final Set<String> toldOf = new HashSet<>();
+
+    /** Those of which a call could be compared only in part. */
+    private final Set<JournaledMethod> uncompared = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+    private long lastRun;
+
+    /** Null before the first. */
+    private @Nullable EntryInvoker lastRunner;
+
+    /** Where the process was that made the calls; null if nothing says so. */
+    private @Nullable Region region;
+
+    public Replay(
+            Journal journal,
+            Object self,
+            LoggedObject logged,
+            long after,
+            StateTypes types,
+            LongFunction<@Nullable Object> objects,
+            ReplayListener listener) {
+        this.journal = journal;
+        this.self = self;
+        this.logged = logged;
+        this.after = after;
+        this.types = types;
+        this.objects = objects;
+        this.arguments = new CallDecoding(types);
+        this.listener = listener;
+    }
+
+    /**
+     * Runs them.
+     *
+     * @throws ReplayException if one cannot be run; the object is as the one before left it
+     * @throws StoreException if the log cannot be read
+     */
+    public ReplayResult run() {
+        if (logged.last() > after) {
+            CurrentCall.ofThread().apart(() -> journal.read(logged, logged.firstAfter(after), this));
+        }
+        return new ReplayResult(done, diverged);
+    }
+
+    @Override
+    public void read(long position, int type, ByteBuffer data) {
+        if (position > logged.last()) {
+            return;
+        }
+        if (type == RecordType.DECLARATION) {
+            Declaration declaration = Declaration.read(data);
+            if (declaration.objectAt(position) == logged.number()) {
+                declared(declaration, data);
+            }
+        } else if (RecordType.isCall(type) && data.getLong(data.position()) == logged.number()) {
+            if (!logged.isAborted(position)) {
+                call(position, Entry.read(type, data), data);
+            }
+        }
+    }
+
+    /** What it says of methods holds from here on; of classes it has all, or those that are new since the one before. */
+    private void declared(Declaration declaration, ByteBuffer classes) {
+        runners.clear();
+        for (DeclaredMethod each : declaration.methods()) {
+            runners.add(EntryInvoker.of(each, journal.methods()));
+        }
+        region = declaration.region();
+        if (declaration.isAnew()) {
+            isDeclared = true;
+            arguments = new CallDecoding(types);
+        }
+        byte[] description = new byte[classes.remaining()];
+        classes.get(description);
+        arguments.classes(description);
+    }
+
+    private void call(long position, Entry entry, ByteBuffer data) {
+        checkBefore(position, entry);
+        EntryInvoker runner = runner(position, entry);
+        Map<Integer, Long> numbers = entry.returned() ? Identities.read(data) : Map.of();
+        try {
+            Map<Integer, Object> known = Identities.find(numbers, objects, position, runner);
+            run(position, entry, method(position, runner), arguments(position, runner, known, data), known.values());
+        } catch (ReplayException impossible) {
+            if (!listener.isGivenUp(position)) {
+                throw impossible;
+            }
+            Throwable cause = impossible.getCause();
+            listener.givenUp(position, runner.called(), cause == null ? impossible : cause);
+            journal.abort(position);
+            return;
+        }
+        lastRun = position;
+        lastRunner = runner;
+        listener.progress(++done);
+    }
+
+    /** Whether what the calls before this one did, and all else that changed the object, is what was done at first. */
+    private void checkBefore(long position, Entry entry) {
+        boolean same = entry.before() == journal.hash();
+        if (!same && isDeclared && logged.hasAbortedBetween(Math.max(after, lastRun), position)) {
+            // It was made between a call and the taking back of that by one on another object.
+            journal.hash(entry.before());
+            same = true;
+        }
+        if (lastRun == 0 && !(isDeclared && same)) {
+            throw new ReplayException(
+                    position,
+                    "the first call after the checkpoint",
+                    "there were others before it, which the log does not have. Put back the segments that are missing",
+                    null);
+        }
+        if (!same) {
+            diverged(lastRun, lastRunner == null ? "nothing" : lastRunner.called(), entry.before());
+        }
+    }
+
+    private void diverged(long position, String method, long hash) {
+        journal.hash(hash);
+        diverged++;
+        if (toldOf.add(method)) {
+            listener.diverged(position, method);
+        }
+    }
+
+    private EntryInvoker runner(long position, Entry entry) {
+        if (entry.method() >= runners.size()) {
+            throw new ReplayException(position, "method " + entry.method(), "it is not declared before", null);
+        }
+        return runners.get(entry.method());
+    }
+
+    public static JournaledMethod method(long position, EntryInvoker runner) {
+        JournaledMethod method = runner.method();
+        if (method == null) {
+            throw new ReplayException(
+                    position,
+                    runner.entry(),
+                    "no @Journaled method of the class has this name and version. Add one, which may be private, to"
+                            + " run the old entries",
+                    null);
+        }
+        if (!runner.lost().isEmpty()) {
+            throw new ReplayException(
+                    position,
+                    runner.entry(),
+                    method + " has no parameter " + String.join(", ", runner.lost())
+                            + ", which the entry has, and another"
+                            + " number of parameters. Give the method the next version, @Journaled(version = "
+                            + (method.version() + 1)
+                            + "), and keep the one before beside it to run the old entries; it may be"
+                            + " private",
+                    null);
+        }
+        return method;
+    }
+
+    private @Nullable Object[] arguments(
+            long position, EntryInvoker runner, Map<Integer, Object> known, ByteBuffer data) {
+        int length = data.remaining();
+        if (bytes.length < length) {
+            bytes = new byte[length * 2];
+        }
+        data.get(bytes, 0, length);
+        try {
+            @Nullable Object[] values = arguments.arguments(bytes, 0, length, runner.stored(), runner.today(), known);
+            runner.generic().convert(values, known.values());
+            return values;
+        } catch (StateReadException unreadable) {
+            throw new ReplayException(
+                    position, runner.entry(), "its arguments cannot be read: " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private void run(
+            long position, Entry entry, JournaledMethod method, @Nullable Object[] values, Collection<Object> parts) {
+        CurrentCall current = CurrentCall.ofThread();
+        current.enter(journal, entry.moment(region));
+        journal.replayNext(entry, parts);
+        Throwable thrown = null;
+        try {
+            Object unused = method.handle().invokeExact(self, values);
+        } catch (Throwable failure) {
+            thrown = failure;
+        } finally {
+            current.leave();
+        }
+        if (journal.takeReplaying()) {
+            throw new ReplayException(
+                    position, method.toString(), "it did not run: something came before its body", thrown);
+        }
+        if (thrown != null) {
+            throw threw(position, entry, method, thrown);
+        }
+        if (!journal.wasTakenBack()) {
+            compare(position, entry, method);
+        }
+    }
+
+    /** An entry that does not say that its call returned is compared with the next one, by what it has replaced. */
+    private void compare(long position, Entry entry, JournaledMethod method) {
+        Done now = journal.lastDone();
+        if (!now.isAs(entry)) {
+            diverged(position, method.toString(), entry.after());
+            return;
+        }
+        if (entry.returned()) {
+            journal.hash(entry.after());
+        }
+        if (!now.isComparedWhole(entry) && !method.added() && uncompared.add(method)) {
+            listener.uncompared(position, method.toString());
+        }
+    }
+
+    /** Whether the call returned is known from its entry, or from what stands behind it: had it thrown, there would be a mark. */
+    private ReplayException threw(long position, Entry entry, JournaledMethod method, Throwable failure) {
+        boolean returned = entry.returned() || position < logged.last() || journal.hasEndedWellAfter(position);
+        String found = "it throws " + failure
+                + (returned
+                        ? ", and did not at first. "
+                        : ". Whether it did so at first is not known:"
+                                + " it is the last call in a log of an earlier version. ");
+        return new ReplayException(
+                position,
+                method.toString(),
+                found
+                        + "Nothing in the store was changed. Mend the cause and start again: what the method reads besides its arguments and the"
+                        + " object's state has to be there as it was. If that is a field that is set after the constructor, as containers"
+                        + " do, use @Checkpointed(recover = Recover.MANUAL) and call Checkpoints.recover(object) when it is set. If the"
+                        + " method has changed, keep the one before for its old entries, and give the new one the next version,"
+                        + " @Journaled(version = " + (method.version() + 1) + "). "
+                        + (returned
+                                ? "To lose this call for ever, and go on without it"
+                                : "If it threw, or may be lost")
+                        + ", start with reknit.store.<name>.giveUp = " + position,
+                failure);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.reknit.runtime.journal.commands;
+
+import static dev.reknit.runtime.encoding.WrittenHash.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class DoneTest {
+    private static final int COPIED = 0;
+
+    private static Done did(long replaced, int collections) {
+        return done(replaced, collections, UNKNOWN);
+    }
+
+    private static Done wrote(long values, int writes) {
+        return done(-7, 3, values << 16 | writes);
+    }
+
+    private static Done done(long replaced, int collections, long written) {
+        Done done = new Done();
+        done.set(replaced, collections, written);
+        return done;
+    }
+
+    private static boolean areSame(Done first, Done again) {
+        return again.isAs(new Entry(1, 0, 0, 0, 0, 0, first.after(), first.collections(), true, null));
+    }
+
+    @Test
+    void callThatDoesSomethingElse_isNotTheSame() {
+        assertThat(areSame(did(7, 3), did(7, 3))).isTrue();
+        assertThat(areSame(did(7, 3), did(8, 3))).isFalse();
+        assertThat(areSame(did(7, 3), did(7, 4))).isFalse();
+        assertThat(areSame(did(7, COPIED), did(8, COPIED))).isFalse();
+    }
+
+    @Test
+    void callOfAClassThatWasWovenInAnotherWay_cannotBeCompared() {
+        assertThat(areSame(did(7, 3), did(8, COPIED))).isTrue();
+        assertThat(areSame(did(7, COPIED), did(8, 3))).isTrue();
+    }
+
+    @Test
+    void callThatCopiedOnlyOnce_isComparedByWhatItWrote() {
+        assertThat(areSame(done(-7, COPIED, 9L << 16 | 2), wrote(9, 2))).isTrue();
+        assertThat(areSame(done(-7, COPIED, 9L << 16 | 2), wrote(5, 2))).isFalse();
+        assertThat(areSame(done(-8, COPIED, 9L << 16 | 2), wrote(5, 2))).isTrue();
+    }
+
+    @Test
+    void writtenValues_areComparedIfAsManyWereTold() {
+        assertThat(areSame(wrote(0xffffff, 2), wrote(0xffffff, 2))).isTrue();
+        assertThat(areSame(wrote(0xffffff, 2), wrote(0x7fffff, 2))).isFalse();
+        assertThat(areSame(wrote(0xffffff, 2), wrote(0x7fffff, 3))).isTrue();
+    }
+
+    @Test
+    void entryOfAnEarlierVersion_isComparedByWhatItReplaced() {
+        assertThat(areSame(did(-7, 3), wrote(5, 2))).isTrue();
+        assertThat(areSame(did(-8, 3), wrote(5, 2))).isFalse();
+    }
+}
