@@ -12,16 +12,18 @@ import java.lang.annotation.Target;
  *
  * <pre>{@code
  * class Account {
- *     private transient Lock lock = new ReentrantLock();
+ *     private String name;
+ *     private transient String searchKey;
  *
  *     @AfterRecovery
- *     private void begin() { lock = new ReentrantLock(); }
+ *     private void index() { searchKey = name.toLowerCase(Locale.ROOT); }
  * }
  * }</pre>
  *
- * <p>Objects within the state are made without a constructor; the method is called once for each, before journaled calls are made again. The durable
- * object itself, which was constructed, is called last, when its state is what it was. The method takes no parameters, and may be private. What it
- * throws ends the recovery.
+ * <p>Objects within the state are created without a constructor; only transient initializers that depend on nothing
+ * else run, such as {@code new ReentrantLock()}. The method is called once for each object, before any logged call is
+ * replayed. The durable object itself is called last, when its whole state is recovered. The method takes no
+ * parameters, and may be private. An exception fails the recovery.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

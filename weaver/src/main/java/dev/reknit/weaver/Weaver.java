@@ -164,7 +164,9 @@ public final class Weaver {
         if (plan.durable() == null || ownership == null) {
             return List.of();
         }
-        return ownership.outdated(plan.type(), classFile, nest, new NestPlans(this, rules, index)).stream()
+        return ownership
+                .outdated(plan.type(), classFile, nest, new NestPlans(this, rules, index), plan.logsEffects())
+                .stream()
                 .map(each -> Problem.at(plan.type().binaryName(), each.severity(), each.why()))
                 .toList();
     }

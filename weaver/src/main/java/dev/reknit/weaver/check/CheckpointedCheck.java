@@ -7,6 +7,7 @@ import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Type;
@@ -49,6 +50,10 @@ final class CheckpointedCheck implements Check {
                                     : "annotate a method that returns when the change is done"));
         }
         if (ofClass) {
+            subject.index()
+                    .annotation(subject.type(), subject.annotation().written().descriptor())
+                    .ifPresent(each ->
+                            checkOnlyAboutCalls(subject, each.annotation().values(), problems));
             checkJournal(subject, method, problems);
         } else {
             checkOwn(subject, method, problems);
@@ -64,16 +69,7 @@ final class CheckpointedCheck implements Check {
                     true,
                     "has no effect, since " + method.display() + " has no parameters; take it out");
         }
-        for (String each : OF_OBJECTS) {
-            if (subject.annotation().isWritten(each)) {
-                problems.error(
-                        subject,
-                        each,
-                        subject.annotation().value(each),
-                        "restoreOn, skipOn, arguments",
-                        "is about objects, not about calls; write it where the class is annotated, or leave it out");
-            }
-        }
+        checkOnlyAboutCalls(subject, Map.of(), problems);
         StateWalk walk = StateWalk.captured(subject.types());
         if (arguments) {
             walk.arguments(method, ", or leave arguments = false");
@@ -82,6 +78,21 @@ final class CheckpointedCheck implements Check {
             walk.object(subject.type());
         }
         checkState(subject, problems, walk);
+    }
+
+    /** Rejects settings of objects that a method's annotation or a rule adds to those of the class. */
+    private static void checkOnlyAboutCalls(Subject subject, Map<String, Object> ofClass, Problems problems) {
+        for (String each : OF_OBJECTS) {
+            if (subject.annotation().isWritten(each)
+                    && !subject.annotation().value(each).equals(ofClass.get(each))) {
+                problems.error(
+                        subject,
+                        each,
+                        subject.annotation().value(each),
+                        "restoreOn, skipOn, arguments",
+                        "is about objects, not about calls; write it where the class is annotated, or leave it out");
+            }
+        }
     }
 
     /** What one method writes down and another does not cannot be done again in the order in which it was done. */

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import net.bytebuddy.jar.asm.Opcodes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what was woven, or let pass, too early: by builds that weave only what changed, and by the agent where a class is loaded before the durable one
@@ -29,13 +27,12 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed) {
     /**
      * Finds it.
      *
-     * @param woven what the class is to know if it is woven now; null if it was before
-     * @param now what it would know
+     * @param stored the binary names of the classes whose objects may be stored, separated by commas
      */
-    List<Failure> find(@Nullable String woven, Supplier<String> now) {
+    List<Failure> find(boolean isWovenNow, String stored) {
         List<Failure> found = new ArrayList<>();
-        if (woven != null) {
-            for (String each : woven.split(",")) {
+        if (isWovenNow) {
+            for (String each : stored.split(",")) {
                 ClassModel part = index.find(each.replace('.', '/')).orElse(null);
                 if (part != null && isUnsaved(part)) {
                     found.add(failure("is made of " + each + ", which was " + whatWasDone(part)));
@@ -45,7 +42,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed) {
         }
         Object known = type.field(Marks.CLASSES).map(FieldModel::constant).orElse(null);
         if (known instanceof String names) {
-            Set<String> missing = new TreeSet<>(List.of(now.get().split(",")));
+            Set<String> missing = new TreeSet<>(List.of(stored.split(",")));
             missing.removeAll(Set.of(names.split(",")));
             for (String each : missing) {
                 found.add(failure(

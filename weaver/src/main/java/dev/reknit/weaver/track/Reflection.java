@@ -44,7 +44,7 @@ public final class Reflection {
 
     /** For a durable class whose methods lead to one, which may have kept a part from an earlier call. */
     public static Optional<Problem> warning(ClassModel durable, TrackedNest nest) {
-        String message = "its methods lead to writes by reflection. Each checkpoint and each atomic call"
+        String message = "its methods lead to writes by reflection. Each checkpoint and each commit"
                 + " compares the whole state to find them; change a copy and put that in its place, or call setters";
         return Optional.ofNullable(nest.saved().get(durable.name()))
                 .filter(SavedClass::reflects)

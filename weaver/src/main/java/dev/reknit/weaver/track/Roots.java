@@ -66,6 +66,11 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
                 .toList();
     }
 
+    /** Whether the redo records of a journaled method leave out its arguments. */
+    static boolean isJournaledWithoutArguments(MethodModel method) {
+        return method.annotation(JOURNALED).isPresent() && !isWithArguments(method.annotation(JOURNALED));
+    }
+
     private static boolean isWithArguments(Optional<AnnotationModel> annotation) {
         return annotation
                 .filter(each -> Boolean.TRUE.equals(each.values().get("arguments")))

@@ -4,8 +4,10 @@ import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.track.NestMembers.Member;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -92,9 +94,14 @@ final class Saving {
             byte[] classFile,
             @Nullable TrackedNest nest,
             TrackingDecisions.Plans plans,
-            Predicate<String> passed) {
+            Predicate<String> passed,
+            boolean logsEffects) {
         SavedClass known = nest == null ? null : nest.saved().get(type.name());
+        List<MethodModel> methods = new ArrayList<>(Roots.withArguments(plans.checkpointed(type, classFile)));
+        if (logsEffects) {
+            methods.removeIf(Roots::isJournaledWithoutArguments);
+        }
         return new Outdated(index, type, passed)
-                .find(known == null ? null : known.classes(), () -> allowed(type, classFile, plans));
+                .find(known != null && known.classes() != null, AllowedClasses.of(type, methods, index, subtypes));
     }
 }

@@ -284,8 +284,10 @@ public final class TrackingDecisions {
      *
      * @param nest how the class is tracked; null if it was woven before itself
      */
-    public List<Failure> outdated(ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans) {
-        return saving.outdated(type, classFile, nest, plans, each -> scope.covers(each) && decisions.hasPassed(each));
+    public List<Failure> outdated(
+            ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans, boolean logsEffects) {
+        return saving.outdated(
+                type, classFile, nest, plans, each -> scope.covers(each) && decisions.hasPassed(each), logsEffects);
     }
 
     /** Decides that the {@link Helpers} of a durable class ask the journal for time and chance; warns of those that cannot. */

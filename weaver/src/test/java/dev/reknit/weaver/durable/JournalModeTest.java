@@ -1,5 +1,6 @@
 package dev.reknit.weaver.durable;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,13 +11,21 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.report.ClassReport;
+import dev.reknit.weaver.rules.RuleBook;
+import dev.reknit.weaver.rules.RuleFile;
+import dev.reknit.weaver.select.ClassPlan;
+import dev.reknit.weaver.track.TrackingDecisions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import net.bytebuddy.jar.asm.Type;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +36,7 @@ class JournalModeTest {
     private static final DurableLoader LOADER = new DurableLoader(Modes.class, UnaryOperator.identity());
 
     @ParameterizedTest
-    @ValueSource(strings = {"Unreplayable", "Tokens", "StrictEffects", "Rebuilt", "Cached"})
+    @ValueSource(strings = {"Unreplayable", "Tokens", "MoreTokens", "Ruled", "StrictEffects", "Rebuilt", "Cached"})
     void classThatNeedsNoReplay_logsEffects_withoutProblems(String name) throws Exception {
         assertThat(report(name).problems()).isEmpty();
         assertThat(report(name).durable().journalMode()).isEqualTo(JournalMode.EFFECTS);
@@ -83,6 +92,56 @@ class JournalModeTest {
                     .cause()
                     .hasMessageContaining("set(Supplier)");
         }
+    }
+
+    @Test
+    void classOfAnArgument_mayHaveBeenLoadedUnwoven() {
+        ClassIndex index = ClassIndex.of(Modes.class.getClassLoader());
+        Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
+        weaver.letPass(Type.getInternalName(Dates.class));
+
+        assertThat(weaver.weave(index.read(Type.getInternalName(Modes.TakesAService.class)), index)
+                        .report()
+                        .problems())
+                .isEmpty();
+    }
+
+    @Test
+    void superclassWithoutTouchBarriers_hasCallsLogged() {
+        ClassIndex plain = ClassIndex.of(Modes.class.getClassLoader());
+        String parent = Type.getInternalName(Modes.Tokens.class);
+        byte[] woven = Weaver.standard()
+                .with(TrackingDecisions.ofAll(plain))
+                .weave(plain.read(parent), plain)
+                .classFile();
+        byte[] old = new String(woven, ISO_8859_1)
+                .replace(Marks.EFFECTS, "reknit$unused1")
+                .replace(Marks.TOUCHES, "reknit$unused2")
+                .getBytes(ISO_8859_1);
+        ClassIndex index = new ClassIndex(name -> name.equals(parent) ? old : plain.read(name));
+        byte[] child = plain.read(Type.getInternalName(Modes.MoreTokens.class));
+
+        assertThat(Weaver.standard()
+                        .plan(ClassModelReader.whole(child), child, index)
+                        .journal()
+                        .reason())
+                .contains("Modes$Tokens", "earlier version");
+    }
+
+    @Test
+    void rule_canJournalAMethod_butCannotSetTheMode() {
+        assertThat(planWithRule("Journaled").journal().reason()).contains("(last)");
+        assertThat(planWithRule("Checkpointed(journal = CALLS)").problems())
+                .map(Problem::attribute)
+                .contains("Checkpointed.journal");
+    }
+
+    private static ClassPlan planWithRule(String policy) {
+        ClassIndex index = ClassIndex.of(Modes.class.getClassLoader());
+        RuleBook rules =
+                RuleBook.of(List.of(RuleFile.parse("test.rules", "execution(* dev.reknit..*.add(..)) => " + policy)));
+        byte[] classFile = index.read(Type.getInternalName(Modes.Ruled.class));
+        return Weaver.standard().with(rules.in(index)).plan(ClassModelReader.whole(classFile), classFile, index);
     }
 
     private static void construct(String name) throws Exception {

@@ -101,6 +101,23 @@ final class Modes {
     }
 
     @Checkpointed
+    static class TakesAService {
+        @Journaled
+        void use(Dates service) {}
+    }
+
+    static class MoreTokens extends Tokens {}
+
+    @Checkpointed
+    static class Ruled {
+        private transient String last;
+
+        void add(String name) {
+            last = name;
+        }
+    }
+
+    @Checkpointed
     static class Rebuilt {
         private transient String last;
 

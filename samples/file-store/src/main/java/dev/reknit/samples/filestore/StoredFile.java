@@ -24,7 +24,7 @@ final class StoredFile {
         return revision;
     }
 
-    /** When; the same again when the call is replayed. */
+    /** When it was stored. */
     Instant written() {
         return written;
     }
