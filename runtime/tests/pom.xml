@@ -74,6 +74,7 @@
                         <include>dev.reknit.runtime.AnnotationPlacesTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
+                        <include>dev.reknit.runtime.TranslatingFutureTest</include>
                         <include>dev.reknit.runtime.backup.BackedUpTest</include>
                         <include>dev.reknit.runtime.config.DefaultsTest</include>
                         <include>dev.reknit.runtime.durable</include>

@@ -14,6 +14,7 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
             "BreakerRecording",
             "Bulkhead",
             "RateLimit",
+            "KeyedLimit",
             "Timeout",
             "Stack",
             "StageStack",
@@ -49,6 +50,7 @@ record Case(String benchmark, boolean trace, boolean fails, int threads) {
             case "BreakerRecording" -> "breaker, recording";
             case "Bulkhead" -> "bulkhead";
             case "RateLimit" -> "rate limit";
+            case "KeyedLimit" -> "rate limit for each key";
             case "Timeout" -> "timeout";
             case "Stack" -> "retry, breaker and bulkhead";
             case "StageStack" -> "retry, breaker and bulkhead, complete stage";

@@ -175,6 +175,25 @@ class Bucket4jRateLimitsTest {
     }
 
     @Test
+    void contendedBucket_rejects_andIsNoOutage() throws Exception {
+        Guard guard = Guard.of("contended", perDay(1_000_000).with(RateLimit::onOutage, OnOutage.ALLOW));
+        try (Instance first = new Instance(url, PATIENT);
+                Instance a = new Instance(url, Bucket4jRateLimits::installPostgres);
+                Connection blocker = DriverManager.getConnection(url)) {
+            first.admits(guard, "hot");
+            a.pool.getConnection().close();
+            blocker.setAutoCommit(false);
+            blocker.createStatement().execute("select id from reknit_rate_limit for update");
+            CompletableFuture<Boolean> blocked = a.start(guard, "hot");
+            while (!blocked.isDone()) {
+                a.admits(guard, "other");
+            }
+            assertThatThrownBy(blocked::join).hasCauseInstanceOf(RateLimitException.class);
+            assertThat(a.events.codes()).doesNotContain("RATE_LIMIT_STORE_DOWN");
+        }
+    }
+
+    @Test
     void idleBuckets_areDeleted_andUsedOnesStay() throws Exception {
         Guard guard = Guard.of("idle", perDay(1));
         try (Instance a = new Instance(url, PATIENT)) {

@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.context.ContextCarrier.Captured;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
 import dev.reknit.runtime.context.Contexts;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +56,23 @@ public final class CapturedContext {
         try (Environment.Binding inEnvironment = environment == Environment.current() ? () -> {} : environment.bind();
                 Environment.Binding withDeadline = deadline.bind();
                 Restored inContext = context.restore()) {
-            return task.run();
+            return context == Captured.NOTHING ? task.run() : runWrapped(task);
         } finally {
             Telling.resume(tellingBefore);
             current.setContextClassLoader(before);
         }
+    }
+
+    private @Nullable Object runWrapped(Task task) {
+        AtomicReference<@Nullable Object> result = new AtomicReference<>();
+        Runnable body = () -> {
+            try {
+                result.set(task.run());
+            } catch (Throwable failure) {
+                throw Gate.undeclared(failure);
+            }
+        };
+        context.wrap(body).run();
+        return result.get();
     }
 }

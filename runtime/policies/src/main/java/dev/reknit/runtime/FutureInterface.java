@@ -10,16 +10,22 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An interface of a library that is a future by another name, such as Guava's {@code ListenableFuture}. The caller gets an object
- * of that interface, which a {@link CompletableFuture} answers for.
+ * of that interface, which a {@link CompletableFuture} answers for. Once the outcome turns out to be that of the last
+ * attempt, the attempt's own future answers, since it may report it in its own way, such as by unchecked exceptions.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -68,16 +74,28 @@ public final class FutureInterface implements DeferredResult<Object> {
     /** The work begins at once, as that of any future. */
     @Override
     public Object defer(Call<Object> call) {
-        CompletableFuture<?> outcome = call.make(FutureInterface::watched);
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, new Answers(outcome));
+        AtomicReference<@Nullable Watched> last = new AtomicReference<>();
+        CompletableFuture<?> outcome = call.make(future -> {
+            CompletionStage<?> stage = watched(future);
+            last.set(new Watched(future, stage));
+            return stage;
+        });
+        Answers answers = new Answers(outcome, last);
+        Object unchanged = answers.unchanged();
+        return unchanged != null
+                ? unchanged
+                : Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers);
     }
 
     private static CompletionStage<?> watched(Object future) {
         return (CompletionStage<?>) Objects.requireNonNull(FutureStage.of(future, Environment.current()));
     }
 
+    private record Watched(Object future, CompletionStage<?> stage) {}
+
     /** Hands calls on to a future. */
-    private record Answers(CompletableFuture<?> outcome) implements InvocationHandler {
+    private record Answers(CompletableFuture<?> outcome, AtomicReference<@Nullable Watched> last)
+            implements InvocationHandler {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
                 throws Throwable {
@@ -98,9 +116,56 @@ public final class FutureInterface implements DeferredResult<Object> {
                 return InvocationHandler.invokeDefault(proxy, method, arguments);
             }
             try {
-                return CompletableFuture.class
-                        .getMethod(method.getName(), method.getParameterTypes())
-                        .invoke(outcome, arguments);
+                return call(
+                        outcome,
+                        CompletableFuture.class.getMethod(method.getName(), method.getParameterTypes()),
+                        arguments);
+            } catch (ExecutionException | InterruptedException | TimeoutException failure) {
+                return translate(method, failure);
+            }
+        }
+
+        /** Lets the library's future throw its own exception for a failed {@code get}, if it is in the same state. */
+        private @Nullable Object translate(Method get, Exception failure) throws Throwable {
+            Object[] noWait = get.getParameterCount() == 0 ? new Object[0] : new Object[] {0L, TimeUnit.NANOSECONDS};
+            Object unchanged = failure instanceof ExecutionException ? unchanged() : null;
+            if (unchanged != null) {
+                return call(unchanged, Future.class.getMethod("get", get.getParameterTypes()), noWait);
+            }
+            if (Stream.of(get.getExceptionTypes()).anyMatch(each -> each.isInstance(failure))) {
+                throw failure;
+            }
+            if (failure instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            Watched attempt = last.get();
+            if (!outcome.isDone() && attempt != null && attempt.future instanceof Future<?> pending) {
+                try {
+                    pending.get(0, TimeUnit.NANOSECONDS);
+                } catch (RuntimeException translated) {
+                    // The failure of a finished attempt is not the caller's yet: a policy may still act on it.
+                    if (!pending.isDone()) {
+                        throw translated;
+                    }
+                }
+            }
+            Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
+            throw cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
+        }
+
+        /** Returns the future of the last attempt if the call has ended with its outcome, otherwise null. */
+        @Nullable
+        Object unchanged() {
+            Watched attempt = last.get();
+            return attempt != null && attempt.stage instanceof FutureStage stage && stage.hasOutcomeOf(outcome)
+                    ? attempt.future
+                    : null;
+        }
+
+        private static @Nullable Object call(Object target, Method method, @Nullable Object @Nullable [] arguments)
+                throws Throwable {
+            try {
+                return method.invoke(target, arguments);
             } catch (InvocationTargetException thrown) {
                 throw thrown.getCause() == null ? thrown : thrown.getCause();
             }

@@ -21,6 +21,7 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
     private final Environment environment;
     private final long startNanos;
     private volatile @Nullable Cancellable next;
+    private volatile @Nullable RuntimeException unwrapped;
 
     private FutureStage(Future<?> future, Environment environment) {
         this.future = future;
@@ -36,6 +37,27 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
         FutureStage stage = new FutureStage(future, environment);
         stage.look();
         return stage;
+    }
+
+    /** Returns whether this and another stage have completed with the same value or failure object. */
+    boolean hasOutcomeOf(CompletableFuture<?> other) {
+        return isDone()
+                && other.isDone()
+                && isCompletedExceptionally() == other.isCompletedExceptionally()
+                && outcome(this) == outcome(other);
+    }
+
+    private static @Nullable Object outcome(CompletableFuture<?> done) {
+        return done.handle((value, failure) -> failure == null ? value : Stages.unwrapped(failure))
+                .join();
+    }
+
+    /** Throws a failure as the future's own {@code get} did, if that did not wrap it. */
+    void rethrowIfUnwrapped(@Nullable Throwable failure) {
+        RuntimeException own = unwrapped;
+        if (own != null && own == failure) {
+            throw own;
+        }
     }
 
     private void look() {
@@ -62,6 +84,7 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
         } catch (CancellationException cancelled) {
             super.cancel(false);
         } catch (InterruptedException | RuntimeException broken) {
+            unwrapped = broken instanceof RuntimeException unchecked ? unchecked : null;
             completeExceptionally(broken);
         }
     }

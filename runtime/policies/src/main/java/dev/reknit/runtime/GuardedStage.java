@@ -3,6 +3,9 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -23,6 +26,7 @@ public final class GuardedStage extends DependentStage<Object> {
     private @Nullable Cancellable waiting;
     private @Nullable CompletionStage<?> running;
     private @Nullable CompletionStage<?> admission;
+    private volatile @Nullable FutureStage lastFuture;
 
     /** Creates the stage of a call. */
     public GuardedStage(CapturedContext carried) {
@@ -109,6 +113,37 @@ public final class GuardedStage extends DependentStage<Object> {
         if (isCancelled()) {
             wait.cancel();
         }
+    }
+
+    /** Records that an attempt returned a future whose {@code get} may throw failures unwrapped. */
+    void watches(FutureStage attempt) {
+        lastFuture = attempt;
+    }
+
+    @Override
+    public Object get() throws InterruptedException, ExecutionException {
+        try {
+            return super.get();
+        } catch (ExecutionException failed) {
+            throw asInAttempt(failed);
+        }
+    }
+
+    @Override
+    public Object get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            return super.get(timeout, unit);
+        } catch (ExecutionException failed) {
+            throw asInAttempt(failed);
+        }
+    }
+
+    private ExecutionException asInAttempt(ExecutionException failed) {
+        FutureStage attempt = lastFuture;
+        if (attempt != null) {
+            attempt.rethrowIfUnwrapped(failed.getCause());
+        }
+        return failed;
     }
 
     /** The call has come to its end, with a value. */

@@ -68,9 +68,10 @@ public final class Run {
     private final CallMemory memory;
     private final Object generation = Host.generation();
 
-    /** The {@linkplain DependentStage#origin origins} of the stage that the caller holds, and of the one that was given last by an attempt. */
-    private @Nullable Object origin;
+    /** The stage that the caller holds. */
+    private @Nullable GuardedStage callersStage;
 
+    /** The {@linkplain DependentStage#origin origin} of the stage of the last attempt. */
     private @Nullable Object attemptOrigin;
 
     /** The classification of the current outcome; null until it is needed. */
@@ -493,7 +494,11 @@ public final class Run {
      */
     public @Nullable Object staged(@Nullable Object result) {
         attemptOrigin = DependentStage.origin(result);
-        return FutureStage.of(staging.apply(keepingLateValue(result)), environment);
+        Object stage = FutureStage.of(staging.apply(keepingLateValue(result)), environment);
+        if (callersStage != null && stage instanceof FutureStage future) {
+            callersStage.watches(future);
+        }
+        return stage;
     }
 
     /**
@@ -513,13 +518,13 @@ public final class Run {
 
     /** The caller gets a stage. */
     void gives(GuardedStage stage) {
-        origin = DependentStage.origin(stage);
+        callersStage = stage;
     }
 
     /** What stands for this call in stages; null if it gives none. */
     @Nullable
     Object origin() {
-        return origin;
+        return DependentStage.origin(callersStage);
     }
 
     /** Whether the last attempt gave the stage of a call, or one that was made from it. */

@@ -10,9 +10,11 @@ import dev.reknit.weaver.model.MethodModel.Call;
 import dev.reknit.weaver.model.MethodModel.Effect;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,17 +53,45 @@ final class Multiplied {
         Problems problems = new Problems();
         for (MethodPlan each : multiplied.retried.values()) {
             long within = multiplied.within(each);
-            if (within > 1) {
+            if (within > 1 && multiplied.recurses(each)) {
+                long attempts = attempts(retry(each));
+                problems.warning(
+                        new Subject(type, each.method(), null, retry(each).values(), index),
+                        "is recursive, so its attempts multiply at each level: up to "
+                                + (attempts == ENDLESS ? "endlessly many" : attempts + "^n for a call n levels deep")
+                                + "; move @Retry to a method that starts the recursion, or to the step that can fail");
+            } else if (within > 1) {
                 Applied retry = retry(each);
                 long all = Math.min(ENDLESS, within * attempts(retry));
                 problems.warning(
                         new Subject(type, each.method(), null, retry.values(), index),
                         "calls " + multiplied.called(each) + ", which makes attempts of its own: up to "
-                                + (all == ENDLESS ? "endlessly many" : all)
+                                + (all == ENDLESS
+                                                || multiplied.reachable(each).stream()
+                                                        .anyMatch(multiplied::recurses)
+                                        ? "endlessly many"
+                                        : all)
                                 + " for one call; take @Retry off one of them, or put one on the class for both");
             }
         }
         return problems.all();
+    }
+
+    /** Returns whether a method is in a cycle of calls that multiplies attempts. */
+    private boolean recurses(MethodPlan method) {
+        return reachable(method).stream()
+                .anyMatch(each -> !isOne(each, method) && reachable(each).contains(method));
+    }
+
+    private Set<MethodPlan> reachable(MethodPlan from) {
+        Set<MethodPlan> found = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<MethodPlan> ahead = new ArrayDeque<>(next(from));
+        for (MethodPlan each = ahead.poll(); each != null; each = ahead.poll()) {
+            if (found.add(each)) {
+                ahead.addAll(next(each));
+            }
+        }
+        return found;
     }
 
     /** How many attempts of methods that it calls come of one attempt of a method, at most. */

@@ -78,7 +78,9 @@ class MultipliedTest {
                 .containsExactly(
                         "place(): @Retry: calls check(), which makes attempts of its own: up to 32" + CURE,
                         "check(): @Retry: calls load(), which makes attempts of its own: up to 8" + CURE,
-                        "again(int): @Retry: calls itself, which makes attempts of its own: up to 16" + CURE,
+                        "again(int): @Retry: is recursive, so its attempts multiply at each level: up to 4^n for a call"
+                                + " n levels deep; move @Retry to a method that starts the recursion, or to the step that"
+                                + " can fail",
                         "forEver(): @Retry: calls load(), which makes attempts of its own: up to endlessly many"
                                 + CURE);
     }

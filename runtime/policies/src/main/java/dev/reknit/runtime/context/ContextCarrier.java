@@ -22,6 +22,11 @@ public interface ContextCarrier {
 
         /** Puts it in place on the current thread. */
         Restored restore();
+
+        /** Returns a task that runs another with context that can be bound only around a call, such as scoped values. */
+        default Runnable wrap(Runnable task) {
+            return task;
+        }
     }
 
     /** Undoes {@link Captured#restore}, on the same thread. */

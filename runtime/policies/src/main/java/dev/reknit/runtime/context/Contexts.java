@@ -10,6 +10,7 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Captured context = Contexts.capture();                   // on the thread of the caller
  * executor.execute(() -> {
  *     try (Restored ignored = context.restore()) {
- *         attempt();
+ *         context.wrap(task).run();
  *     }
  * });
  * }</pre>
@@ -67,7 +68,24 @@ public final class Contexts {
                 all.add(captured);
             }
         }
-        return all.isEmpty() ? Captured.NOTHING : () -> restore(all);
+        return all.isEmpty() ? Captured.NOTHING : new Combined(all);
+    }
+
+    private record Combined(List<Captured> all) implements Captured {
+        @Override
+        public Restored restore() {
+            return Contexts.restore(all);
+        }
+
+        @Override
+        public Runnable wrap(Runnable task) {
+            Runnable wrapped = task;
+            for (Captured each : all) {
+                Runnable inner = wrapped;
+                wrapped = Objects.requireNonNullElse(attempt(each, () -> each.wrap(inner)), inner);
+            }
+            return wrapped;
+        }
     }
 
     private static Restored restore(List<Captured> all) {

@@ -4,6 +4,7 @@ import dev.reknit.Bulkhead;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 
 /** Right and wrong uses of {@link Bulkhead}. */
 final class BulkheadCases {
@@ -18,6 +19,13 @@ final class BulkheadCases {
 
         @Bulkhead(value = 1, waitingTaskQueue = 0)
         void smallest() {}
+
+        interface Deferred<T> extends Future<T> {}
+
+        @Bulkhead(waitingTaskQueue = 300)
+        Deferred<String> queuesWithoutMaxWait() {
+            return null;
+        }
 
         @Bulkhead(0)
         @Expect("error: @Bulkhead.value = 0: is out of range; allowed: 1 to 1000000")
