@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code reknit diff FOLDER [NAME [KEY]]}. */
@@ -23,7 +25,7 @@ import picocli.CommandLine.Spec;
         name = "diff",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares two checkpoints of an object, the two newest unless told otherwise, path by path:"
+            "Compares two states of an object, by default the newest with the checkpoint before it, path by path:"
                     + " + is there only in the later one, - only in the earlier one, ~ has another value.",
             "Ends with 1 if there is a difference. Changes nothing; the store may be in use."
         })
@@ -34,14 +36,25 @@ final class DiffCommand implements Callable<Integer> {
     @Mixin
     private ObjectArguments object = new ObjectArguments();
 
-    @Option(
-            names = "--from",
-            paramLabel = "N",
-            description = "The earlier checkpoint; the one before the later unless told.")
+    @Option(names = "--from", paramLabel = "N", description = "The earlier checkpoint.")
     private @Nullable Long from;
 
-    @Option(names = "--to", paramLabel = "N", description = "The later checkpoint; the newest unless told.")
+    @Option(names = "--to", paramLabel = "N", description = "The later checkpoint.")
     private @Nullable Long to;
+
+    @Option(
+            names = "--from-at",
+            paramLabel = "TIME|POSITION",
+            converter = PointInTime.Converter.class,
+            description = "The earlier state, at a time or a position of the log.")
+    private @Nullable PointInTime fromAt;
+
+    @Option(
+            names = "--to-at",
+            paramLabel = "TIME|POSITION",
+            converter = PointInTime.Converter.class,
+            description = "The later state, at a time or a position of the log.")
+    private @Nullable PointInTime toAt;
 
     @Option(
             names = "--depth",
@@ -59,24 +72,42 @@ final class DiffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if ((from != null && fromAt != null) || (to != null && toAt != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "Give either --from or --from-at, and either --to or --to-at");
+        }
         try (Store store = object.view()) {
-            StoredObject holding = object.one(Holdings.of(store));
-            Checkpoint later = to == null ? holding.at(PointInTime.NEWEST) : holding.checkpoint(to);
-            Checkpoint earlier = from == null ? before(holding, later) : holding.checkpoint(from);
-            compare(
-                    StatePaths.of(State.of(store, holding, earlier), depth),
-                    StatePaths.of(State.of(store, holding, later), depth));
+            Holdings holdings = Holdings.of(store);
+            StoredObject holding = object.one(holdings);
+            ObjectState later = to == null
+                    ? ObjectState.at(store, holdings, holding, toAt == null ? PointInTime.NEWEST : toAt)
+                    : ObjectState.of(store, holding, holding.checkpoint(to));
+            ObjectState earlier = fromAt == null
+                    ? ObjectState.of(store, holding, from == null ? before(holding, later) : holding.checkpoint(from))
+                    : ObjectState.at(store, holdings, holding, fromAt);
+            compare(StatePaths.of(earlier.state(), depth), StatePaths.of(later.state(), depth));
             tell(holding, earlier, later);
         }
         return added.isEmpty() && removed.isEmpty() && changed.isEmpty() ? 0 : Reknit.FOUND;
     }
 
-    private static Checkpoint before(StoredObject holding, Checkpoint later) {
-        int index = holding.checkpoints().indexOf(later);
-        if (index == 0) {
-            throw new CannotException(holding + " has no checkpoint before " + later.number() + " to compare it with.");
+    private static Checkpoint before(StoredObject holding, ObjectState later) {
+        int index = holding.checkpoints().indexOf(later.checkpoint()) - (later.commits() == 0 ? 1 : 0);
+        if (index < 0) {
+            throw new CannotException(holding + " has no checkpoint before " + name(later, "") + " to compare it with."
+                    + (holding.logged() == null ? "" : " Give an earlier time or position with --from-at."));
         }
-        return holding.checkpoints().get(index - 1);
+        return holding.checkpoints().get(index);
+    }
+
+    private static String name(ObjectState state, String beforeNumber) {
+        Long number = number(state);
+        return number == null ? "position " + state.position() : beforeNumber + number;
+    }
+
+    private static @Nullable Long number(ObjectState state) {
+        Checkpoint exact = state.exactCheckpoint();
+        return exact == null ? null : exact.number();
     }
 
     private void compare(Map<String, Shown> earlier, Map<String, Shown> later) {
@@ -103,24 +134,32 @@ final class DiffCommand implements Callable<Integer> {
         return differences == 1 ? ", differs in 1 place" : ", differs in " + differences + " places";
     }
 
-    private void tell(StoredObject holding, Checkpoint earlier, Checkpoint later) {
+    private void tell(StoredObject holding, ObjectState earlier, ObjectState later) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             Map<String, @Nullable Object> map = new LinkedHashMap<>();
             map.put("name", holding.name());
             map.put("key", holding.key());
-            map.put("from", earlier.number());
-            map.put("to", later.number());
+            map.put("from", number(earlier));
+            map.put("to", number(later));
+            map.put("fromPosition", earlier.position());
+            map.put("toPosition", later.position());
+            map.put("fromPendingCommands", earlier.pendingCommands());
+            map.put("toPendingCommands", later.pendingCommands());
             map.put("added", added);
             map.put("removed", removed);
             map.put("changed", changed);
             out.println(Json.of(map));
             return;
         }
-        out.println(holding + ", from checkpoint " + earlier.number() + " to " + later.number());
+        out.println(holding + ", from " + name(earlier, "checkpoint ") + " to "
+                + name(later, number(earlier) == null ? "checkpoint " : ""));
         removed.forEach((path, value) -> out.println("- " + path + " = " + value));
         added.forEach((path, value) -> out.println("+ " + path + " = " + value));
         changed.forEach((path, values) -> out.println("~ " + path + " = " + values.get(0) + " → " + values.get(1)));
         out.println(added.size() + " added, " + removed.size() + " removed, " + changed.size() + " changed");
+        Stream.of(earlier, later)
+                .filter(each -> each.pendingCommands() > 0)
+                .forEach(each -> out.println(each.pending()));
     }
 }

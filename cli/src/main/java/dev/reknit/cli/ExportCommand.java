@@ -1,7 +1,7 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.durable.StoredStates.StoredState;
+import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
 import java.util.List;
@@ -19,9 +19,9 @@ import picocli.CommandLine.Spec;
         name = "export",
         mixinStandardHelpOptions = true,
         description = {
-            "Writes the newest checkpoints of all objects, or of those with a name, as JSON: a line for each object. The error"
-                    + " stream names the objects that have later calls.",
-            "Changes nothing; the store may be in use."
+            "Writes the acknowledged states of all objects, or of those with a name, as JSON: a line for each object.",
+            "Reports on stderr the objects with pending commands, and those whose state is not retained.",
+            "Ends with 1 if the store is damaged. Changes nothing; the store may be in use."
         })
 final class ExportCommand implements Callable<Integer> {
     @Spec
@@ -34,50 +34,51 @@ final class ExportCommand implements Callable<Integer> {
             names = "--at",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description =
-                    "The newest checkpoints at a time, local without an offset, or at a position of the log; objects that have none are left out.")
+            description = "The states at a time, local without an offset, or at a position of the log.")
     private PointInTime at = PointInTime.NEWEST;
 
     @Option(names = "--json", description = "What is done in any case.")
     private boolean json;
 
+    private boolean anyPending;
+    private boolean anyMissing;
+
     @Override
     public Integer call() {
-        try (Store store = object.view()) {
-            at.check(store);
+        try (StoreView store = object.view()) {
+            PrintWriter err = spec.commandLine().getErr();
             Holdings holdings = Holdings.of(store);
             List<StoredObject> selected = object.select(holdings);
-            for (StoredObject each : selected) {
-                if (each.checkpoints().stream().anyMatch(checkpoint -> at.isAtOrAfter(checkpoint.snapshot()))) {
-                    Checkpoint checkpoint = each.at(at);
-                    State state = State.of(store, each, checkpoint);
-                    Map<String, @Nullable Object> map = ShowCommand.asMap(each, checkpoint, state);
-                    if (at.isLocal()) {
-                        map.put("at", at.text());
-                    }
-                    spec.commandLine().getOut().println(Json.of(map));
-                }
+            ObjectState.reader(store, at)
+                    .read(selected.stream().map(StoredObject::identity).toList(), each -> export(each, holdings, err));
+            holdings.reportDoubts(selected, err);
+            boolean newest = at.equals(PointInTime.NEWEST);
+            if (anyPending && newest) {
+                err.println(
+                        "To include pending commands, have the application load these objects, then stop it cleanly or run:"
+                                + " reknit checkpoint PID");
             }
-            if (at.equals(PointInTime.NEWEST)) {
-                tellOfLater(holdings.calls(store, selected, ExportCommand::exportedUpTo));
-            }
+            return Math.max(object.told(store, err), anyMissing && newest ? Reknit.FOUND : 0);
         }
-        return 0;
     }
 
-    private static long exportedUpTo(StoredObject holding) {
-        return holding.checkpoints().isEmpty()
-                ? 0
-                : holding.at(PointInTime.NEWEST).position();
-    }
-
-    private void tellOfLater(Map<Identity, Long> calls) {
-        PrintWriter err = spec.commandLine().getErr();
-        calls.forEach((identity, count) -> err.println(identity + ": "
-                + (count == 1 ? "1 call is" : count + " calls are") + " in no checkpoint, and not exported."));
-        if (!calls.isEmpty()) {
-            err.println(
-                    "To export all, have the program write checkpoints while it has these objects: reknit checkpoint PID");
+    private void export(StoredState stored, Holdings holdings, PrintWriter err) {
+        anyPending |= stored.pendingCommands() > 0;
+        anyMissing |= !stored.isRetained();
+        if (stored.tree() == null) {
+            if (!stored.isRetained() || stored.pendingCommands() > 0) {
+                err.println(ObjectState.absence(stored, at));
+            }
+            return;
+        }
+        ObjectState state = ObjectState.of(stored, holdings);
+        Map<String, @Nullable Object> map = state.asMap();
+        if (at.isLocal()) {
+            map.put("at", at.text());
+        }
+        spec.commandLine().getOut().println(Json.of(map));
+        if (state.pendingCommands() > 0) {
+            err.println(state.pending());
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
@@ -10,6 +11,7 @@ import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
+import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +19,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,8 @@ final class Holdings {
     private final LogIndex index = new LogIndex();
     private final Map<Long, Identity> names = new HashMap<>();
     private final Map<Long, Long> marks = new HashMap<>();
+    private final Map<Long, Checkpoint> byNumber = new HashMap<>();
+    private final Map<UUID, UnitRecord> inDoubt = new LinkedHashMap<>();
 
     private Holdings() {}
 
@@ -52,6 +57,13 @@ final class Holdings {
         } else if (type == RecordType.ABORT) {
             data.getLong();
             marks.put(data.getLong(), position);
+        } else if (type == RecordType.UNIT) {
+            UnitRecord unit = UnitRecord.read(data);
+            if (unit.kind() == UnitRecord.Kind.PREPARED) {
+                inDoubt.put(unit.id(), unit);
+            } else {
+                inDoubt.remove(unit.id());
+            }
         }
     }
 
@@ -60,10 +72,12 @@ final class Holdings {
             store.readHead(snapshot, (number, type, data) -> {
                 if (type == CheckpointHeader.TYPE) {
                     CheckpointHeader header = CheckpointHeader.read(data);
+                    Checkpoint checkpoint = new Checkpoint(snapshot, header);
+                    byNumber.put(snapshot.number(), checkpoint);
                     names.put(header.number(), header.identity());
                     checkpoints
                             .computeIfAbsent(header.identity(), any -> new ArrayList<>())
-                            .add(new Checkpoint(snapshot, header));
+                            .add(checkpoint);
                 }
             });
         } catch (StoreCorruptException damaged) {
@@ -74,10 +88,39 @@ final class Holdings {
     /** By name, then by key. */
     List<StoredObject> all() {
         List<StoredObject> all = new ArrayList<>();
-        checkpoints.forEach((identity, each) -> all.add(new StoredObject(
-                identity.name(), identity.key(), each, index.find(index.numberOf(identity.name(), identity.key())))));
+        checkpoints.keySet().forEach(each -> all.add(object(each)));
         all.sort(Comparator.comparing(StoredObject::name).thenComparing(each -> each.key() == null ? "" : each.key()));
         return all;
+    }
+
+    StoredObject object(Identity identity) {
+        return new StoredObject(
+                identity.name(),
+                identity.key(),
+                checkpoints.getOrDefault(identity, List.of()),
+                index.find(index.numberOf(identity.name(), identity.key())));
+    }
+
+    @Nullable
+    Checkpoint checkpoint(long number) {
+        return byNumber.get(number);
+    }
+
+    /** Reports the atomic calls on some objects whose outcome this store does not have. */
+    void reportDoubts(List<StoredObject> objects, PrintWriter to) {
+        for (UnitRecord unit : inDoubt.values()) {
+            List<Identity> changed =
+                    unit.parts().stream().map(each -> identity(each.object())).toList();
+            objects.stream()
+                    .filter(each -> changed.contains(each.identity()))
+                    .forEach(each -> to.println(each + ": " + Texts.plain(unit.method())
+                            + " is in doubt, and not included. See: reknit doubts"));
+        }
+    }
+
+    /** As {@link #named}, with the number as the name of an unknown object. */
+    Identity identity(long number) {
+        return Objects.requireNonNullElseGet(named(number), () -> new Identity("object " + number, null));
     }
 
     /** Who has a number in the log; null if nothing that is left tells. */
@@ -94,42 +137,32 @@ final class Holdings {
 
     /** How many calls on an object behind a position happened, atomic ones that changed it among them. */
     long calls(Store store, StoredObject holding, long after) {
-        return calls(store, List.of(holding), any -> after).getOrDefault(holding.identity(), 0L);
+        LoggedObject logged = holding.logged();
+        long[] calls = {0};
+        if (logged != null && logged.last() > after) {
+            store.read(Math.max(store.first(), after + 1), (position, type, data) -> {
+                if (mark(position) == null && called(type, data).anyMatch(each -> each == logged.number())) {
+                    calls[0]++;
+                }
+            });
+        }
+        return calls[0];
     }
 
-    /** The same for those of several objects that have any, in one pass over the log. */
-    Map<Identity, Long> calls(Store store, List<StoredObject> objects, ToLongFunction<StoredObject> after) {
-        record Since(Identity identity, long position) {}
-        Map<Long, Since> behind = new HashMap<>();
-        long from = Long.MAX_VALUE;
-        for (StoredObject each : objects) {
-            LoggedObject logged = each.logged();
-            long position = after.applyAsLong(each);
-            if (logged != null && logged.last() > position) {
-                behind.put(logged.number(), new Since(each.identity(), position));
-                from = Math.min(from, position + 1);
-            }
+    /** Returns the numbers of the objects that a record is a call on. */
+    static LongStream called(int type, ByteBuffer data) {
+        if (type == RecordType.COMMIT) {
+            CommitRecord commit = CommitRecord.read(data);
+            return commit.isOfCall()
+                    ? commit.sections().stream().mapToLong(CommitRecord.Section::object)
+                    : LongStream.empty();
         }
-        Map<Identity, Long> calls = new LinkedHashMap<>();
-        if (!behind.isEmpty()) {
-            store.read(
-                    Math.max(store.first(), from),
-                    (position, type, data) -> called(position, type, data)
-                            .mapToObj(behind::get)
-                            .filter(each -> each != null && position > each.position())
-                            .forEach(each -> calls.merge(each.identity(), 1L, Long::sum)));
-        }
-        return calls;
-    }
-
-    /** The numbers of the objects that a record is a call on, if that happened. */
-    private LongStream called(long position, int type, ByteBuffer data) {
         if (type == RecordType.UNIT) {
             UnitRecord unit = UnitRecord.read(data);
             return unit.kind().isKept()
                     ? unit.parts().stream().mapToLong(UnitRecord.Part::object).distinct()
                     : LongStream.empty();
         }
-        return RecordType.isCall(type) && mark(position) == null ? LongStream.of(data.getLong()) : LongStream.empty();
+        return RecordType.isCall(type) ? LongStream.of(data.getLong()) : LongStream.empty();
     }
 }

@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
         name = "log",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows what the log of a store says was called, with arguments, and when runs of the program began and ended.",
+            "Shows each call in the log of a store with its time, method, changes and stored arguments,"
+                    + " and when the application started and stopped.",
             "Ends with 1 if the log is damaged; what is before the damage is shown. Changes nothing; the store may be in use."
         })
 final class LogCommand implements Callable<Integer> {
@@ -46,7 +47,7 @@ final class LogCommand implements Callable<Integer> {
     @Option(names = "--last", paramLabel = "N", description = "Only the last N of what would be shown.")
     private int last = Integer.MAX_VALUE;
 
-    @Option(names = "--json", description = "One JSON object on each line, with whole arguments.")
+    @Option(names = "--json", description = "One JSON object on each line, with all changes and whole values.")
     private boolean json;
 
     @Override
@@ -65,7 +66,10 @@ final class LogCommand implements Callable<Integer> {
             store.read(
                     store.first(),
                     new LogReader(
-                            holdings, shown, json ? event -> out.println(Json.of(LogJson.of(event))) : text::print));
+                            store,
+                            holdings,
+                            shown,
+                            json ? event -> out.println(Json.of(LogJson.of(event))) : text::print));
             if (!json && !text.printedAny()) {
                 out.println("There is nothing of this in the log.");
             }

@@ -1,6 +1,7 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.encoding.StateChanges;
 import dev.reknit.runtime.journal.UnitRecord;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +17,7 @@ sealed interface LogEvent {
     Identity object();
 
     /**
-     * A journaled call.
+     * A journaled call that was logged as a command.
      *
      * @param method its name in the log; null if nothing that is left tells
      * @param arguments as the parts of something, until the next call is read; null if they cannot be read
@@ -35,6 +36,43 @@ sealed interface LogEvent {
             implements LogEvent {}
 
     /**
+     * A redo record.
+     *
+     * @param method null for changes outside of journaled calls, and for those of a rollback
+     * @param arguments null unless they were stored
+     */
+    record Commit(
+            long position,
+            Instant time,
+            @Nullable String method,
+            @Nullable State arguments,
+            List<Changed> objects) implements LogEvent {
+        @Override
+        public @Nullable Identity object() {
+            return objects.size() == 1 ? objects.get(0).identity() : null;
+        }
+    }
+
+    /**
+     * The changes of one object.
+     *
+     * @param changes null if the object was not selected, or they cannot be read
+     * @param unreadable why they cannot; otherwise empty
+     */
+    record Changed(Identity identity, @Nullable List<Change> changes, String unreadable) {}
+
+    /**
+     * One change.
+     *
+     * @param path empty for the whole state
+     * @param value null for a removal; it has the new objects, and the paths of the others
+     */
+    record Change(
+            StateChanges.Operation operation,
+            String path,
+            @Nullable State value) {}
+
+    /**
      * A mark which says that a call did not happen.
      *
      * @param call where that is
@@ -47,7 +85,7 @@ sealed interface LogEvent {
      * @param unit with its method and time, and the stores that take part
      * @param objects those that it changed in this store, as far as anything that is left tells
      */
-    record Unit(long position, UnitRecord unit, List<Identity> objects) implements LogEvent {
+    record Unit(long position, UnitRecord unit, List<Changed> objects) implements LogEvent {
         @Override
         public @Nullable Identity object() {
             return null;

@@ -1,6 +1,5 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.durable.Identity;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -29,6 +28,16 @@ final class LogJson {
             map.put("objects", unit.objects().stream().map(LogJson::object).toList());
             return map;
         }
+        if (event instanceof LogEvent.Commit commit) {
+            map.put("type", "commit");
+            map.put("time", commit.time().toString());
+            map.put("method", commit.method());
+            if (commit.arguments() != null) {
+                map.put("arguments", StateJson.parts(commit.arguments()));
+            }
+            map.put("objects", commit.objects().stream().map(LogJson::object).toList());
+            return map;
+        }
         map.put("type", event instanceof LogEvent.Call ? "call" : "mark");
         map.put("name", event.object() == null ? null : event.object().name());
         map.put("key", event.object() == null ? null : event.object().key());
@@ -40,10 +49,25 @@ final class LogJson {
         return map;
     }
 
-    private static Map<String, @Nullable Object> object(Identity identity) {
+    private static Map<String, @Nullable Object> object(LogEvent.Changed object) {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
-        map.put("name", identity.name());
-        map.put("key", identity.key());
+        map.put("name", object.identity().name());
+        map.put("key", object.identity().key());
+        if (object.changes() != null) {
+            map.put("changes", object.changes().stream().map(LogJson::change).toList());
+        } else if (!object.unreadable().isEmpty()) {
+            map.put("unreadable", object.unreadable());
+        }
+        return map;
+    }
+
+    private static Map<String, @Nullable Object> change(LogEvent.Change change) {
+        Map<String, @Nullable Object> map = new LinkedHashMap<>();
+        map.put("op", change.operation().name().toLowerCase(Locale.ROOT));
+        map.put("path", change.path());
+        if (change.value() != null) {
+            map.put("value", StateJson.of(change.value()));
+        }
         return map;
     }
 

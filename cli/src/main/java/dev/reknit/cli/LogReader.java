@@ -1,17 +1,19 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.encoding.CallShape;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateNode;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.Declaration.DeclaredMethod;
 import dev.reknit.runtime.journal.Identities;
 import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.journal.StoredArguments;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Store;
 import java.lang.constant.MethodTypeDesc;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -27,15 +29,17 @@ final class LogReader implements RecordReader {
     private final LogSelection selection;
     private final Consumer<LogEvent> events;
     private final Map<Long, Declared> declared = new HashMap<>();
+    private final LogStates states;
     private boolean running;
 
     /** What the last declaration of an object says, and the classes of arguments that are known. */
     private record Declared(List<DeclaredMethod> methods, StateTree classes) {}
 
-    LogReader(Holdings holdings, LogSelection selection, Consumer<LogEvent> events) {
+    LogReader(Store store, Holdings holdings, LogSelection selection, Consumer<LogEvent> events) {
         this.holdings = holdings;
         this.selection = selection;
         this.events = events;
+        this.states = new LogStates(store, holdings, selection::isOfThem);
     }
 
     @Override
@@ -48,8 +52,12 @@ final class LogReader implements RecordReader {
             if (isShown) {
                 events.accept(event);
             }
-        } else if (isShown && type == RecordType.UNIT) {
-            events.accept(unit(position, UnitRecord.read(data)));
+        } else if (type == RecordType.CHECKPOINT) {
+            states.readPart(position, data);
+        } else if (type == RecordType.COMMIT) {
+            commit(position, CommitRecord.read(data), isShown);
+        } else if (type == RecordType.UNIT) {
+            unit(position, UnitRecord.read(data), isShown);
         } else if (isShown) {
             long number = data.getLong();
             events.accept(
@@ -72,13 +80,37 @@ final class LogReader implements RecordReader {
         }
     }
 
-    private LogEvent unit(long position, UnitRecord unit) {
-        List<Identity> objects = new ArrayList<>();
-        for (UnitRecord.Part each : unit.parts()) {
-            Identity known = holdings.named(each.object());
-            objects.add(known == null ? new Identity("object " + each.object(), null) : known);
+    private void commit(long position, CommitRecord commit, boolean isShown) {
+        List<LogEvent.Changed> objects = new ArrayList<>();
+        commit.sections().forEach(each -> objects.add(states.apply(position, each, isShown)));
+        if (isShown) {
+            StoredArguments stored = StoredArguments.of(commit);
+            events.accept(new LogEvent.Commit(
+                    position,
+                    Instant.ofEpochMilli(commit.millis()),
+                    commit.isOfCall() ? commit.method() : null,
+                    stored == null ? null : arguments(stored),
+                    objects));
         }
-        return new LogEvent.Unit(position, unit, objects);
+    }
+
+    private static State arguments(StoredArguments stored) {
+        StateTree classes = new StateTree();
+        classes.record(RecordSink.CLASSES, bytes(stored.classes()));
+        return arguments(classes, stored.method(), bytes(stored.values()), Map.of());
+    }
+
+    private void unit(long position, UnitRecord unit, boolean isShown) {
+        List<LogEvent.Changed> objects = new ArrayList<>();
+        for (UnitRecord.Part each : unit.parts()) {
+            objects.add(
+                    unit.kind().isKept()
+                            ? states.applyParts(each.object(), each.position(), isShown)
+                            : states.unread(each.object()));
+        }
+        if (isShown) {
+            events.accept(new LogEvent.Unit(position, unit, objects));
+        }
     }
 
     private LogEvent run(long position, ByteBuffer data) {
@@ -128,7 +160,7 @@ final class LogReader implements RecordReader {
         return new State(classes, new StateNode.Fields(0, "", classes.arguments(bytes, shape, ofState)));
     }
 
-    private static byte[] bytes(ByteBuffer data) {
+    static byte[] bytes(ByteBuffer data) {
         byte[] bytes = new byte[data.remaining()];
         data.get(bytes);
         return bytes;

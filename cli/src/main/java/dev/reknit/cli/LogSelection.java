@@ -1,6 +1,7 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.store.Store;
@@ -61,6 +62,16 @@ final class LogSelection {
             time = Instant.ofEpochMilli(unit.millis());
             return unit.parts().stream().anyMatch(each -> isOfThem(each.object())) && isBetween(position);
         }
+        if (type == RecordType.COMMIT) {
+            CommitRecord commit = CommitRecord.read(data);
+            time = Instant.ofEpochMilli(commit.millis());
+            return (commit.isOfCall()
+                            || commit.sections().stream()
+                                    .anyMatch(each ->
+                                            !each.isInline() || each.data().hasRemaining()))
+                    && commit.sections().stream().anyMatch(each -> isOfThem(each.object()))
+                    && isBetween(position);
+        }
         return switch (type) {
             case RecordType.CALL, RecordType.RETURNED, RecordType.ABORT ->
                 isOfThem(data.getLong(data.position())) && isBetween(position);
@@ -69,9 +80,8 @@ final class LogSelection {
         };
     }
 
-    private boolean isOfThem(long number) {
-        Identity identity = holdings.named(number);
-        return objects.test(identity == null ? new Identity("object " + number, null) : identity);
+    boolean isOfThem(long number) {
+        return objects.test(holdings.identity(number));
     }
 
     private boolean isBetween(long position) {

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Prints what the log says, a line for each event: its position, time, object, and the call. */
@@ -13,6 +15,8 @@ final class LogText {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
     private static final String NO_TIME = " ".repeat("2026-11-21T21:00:00.000Z".length());
+
+    private static final int MAX_CHANGES = 12;
 
     private final PrintWriter out;
     private final int digits;
@@ -39,8 +43,39 @@ final class LogText {
                 ? TIME.format(call.time())
                 : event instanceof LogEvent.Unit unit
                         ? TIME.format(Instant.ofEpochMilli(unit.unit().millis()))
-                        : NO_TIME;
+                        : event instanceof LogEvent.Commit commit ? TIME.format(commit.time()) : NO_TIME;
         out.println(" ".repeat(digits - position.length()) + position + "  " + time + "  " + text(event));
+        List<LogEvent.Changed> objects = event instanceof LogEvent.Commit commit
+                ? commit.objects()
+                : event instanceof LogEvent.Unit unit ? unit.objects() : List.of();
+        for (LogEvent.Changed each : objects) {
+            print(each, " ".repeat(digits + 4) + (objects.size() > 1 ? Texts.object(each.identity()) + " " : ""));
+        }
+    }
+
+    private void print(LogEvent.Changed object, String prefix) {
+        List<LogEvent.Change> changes = Objects.requireNonNullElse(object.changes(), List.of());
+        changes.stream().limit(MAX_CHANGES).forEach(each -> out.println(prefix + Texts.plain(text(each))));
+        if (changes.size() > MAX_CHANGES) {
+            out.println(prefix + "… " + (changes.size() - MAX_CHANGES) + " more; --json has all");
+        }
+        if (!object.unreadable().isEmpty()) {
+            out.println(prefix + "the changes cannot be read: " + object.unreadable());
+        }
+    }
+
+    private static String text(LogEvent.Change change) {
+        String sign = switch (change.operation()) {
+            case SET -> "~ ";
+            case ADD -> "+ ";
+            case REMOVE -> "- ";
+        };
+        String path = change.path().isEmpty() ? "whole state" : change.path();
+        return sign + path + (change.value() == null ? "" : " = " + StateLine.ofValue(change.value()));
+    }
+
+    private static String names(List<LogEvent.Changed> objects) {
+        return objects.stream().map(each -> Texts.object(each.identity())).collect(Collectors.joining(", "));
     }
 
     private static String text(LogEvent event) {
@@ -49,6 +84,11 @@ final class LogText {
         }
         if (event instanceof LogEvent.Unit unit) {
             return text(unit);
+        }
+        if (event instanceof LogEvent.Commit commit) {
+            return names(commit.objects()) + " "
+                    + (commit.method() == null ? "(no journaled call)" : Texts.plain(commit.method()))
+                    + (commit.arguments() == null ? "" : StateLine.of(commit.arguments()));
         }
         String object = event.object() == null ? "an object that is not known any more" : Texts.object(event.object());
         if (event instanceof LogEvent.Abort abort) {
@@ -65,7 +105,7 @@ final class LogText {
     private static String text(LogEvent.Unit event) {
         UnitRecord unit = event.unit();
         String stores = String.join(", ", unit.stores());
-        String objects = event.objects().stream().map(Texts::object).collect(Collectors.joining(", "));
+        String objects = names(event.objects());
         return "atomic " + Texts.plain(unit.method()) + ": " + objects
                 + switch (unit.kind()) {
                     case DECIDED -> stores.isEmpty() ? "" : "; and objects in " + stores;

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,14 +68,15 @@ final class Losses {
             if (number == position) {
                 births.put(identity, position);
             }
-        } else if (RecordType.isCall(type)) {
-            Identity identity = identity(data.getLong());
-            if (identity != null) {
-                calls.computeIfAbsent(identity, any -> new TreeSet<>()).add(position);
-            }
         } else if (type == RecordType.ABORT) {
             data.getLong();
             marked.add(data.getLong());
+        } else {
+            Holdings.called(type, data)
+                    .mapToObj(this::identity)
+                    .filter(Objects::nonNull)
+                    .forEach(each ->
+                            calls.computeIfAbsent(each, any -> new TreeSet<>()).add(position));
         }
     }
 

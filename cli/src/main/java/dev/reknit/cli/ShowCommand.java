@@ -3,7 +3,7 @@ package dev.reknit.cli;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         name = "show",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows the state of an object at a checkpoint, the newest unless told otherwise. Its classes are not needed.",
+            "Shows the acknowledged state of an object, by default the newest, and reports pending commands. Its classes are not needed.",
             "Changes nothing; the store may be in use."
         })
 final class ShowCommand implements Callable<Integer> {
@@ -34,7 +34,7 @@ final class ShowCommand implements Callable<Integer> {
     @Option(names = "--json", description = "One JSON object.")
     private boolean json;
 
-    @Option(names = "--depth", paramLabel = "N", description = "How many levels are shown; 100 unless told.")
+    @Option(names = "--depth", paramLabel = "N", description = "How many levels are shown; 100 by default.")
     private int depth = 100;
 
     @Override
@@ -43,14 +43,10 @@ final class ShowCommand implements Callable<Integer> {
             PrintWriter out = spec.commandLine().getOut();
             Holdings holdings = Holdings.of(store);
             StoredObject holding = object.one(holdings);
-            if (holding.checkpoints().isEmpty()) {
-                throw new CannotException(holding + " has no checkpoint yet. Its calls are in the log: "
-                        + object.command("log", holding));
-            }
-            Checkpoint checkpoint = when.of(holding, store);
-            State state = State.of(store, holding, checkpoint);
+            ObjectState shown = when.of(store, holdings, holding);
+            holdings.reportDoubts(List.of(holding), spec.commandLine().getErr());
             if (json) {
-                Map<String, @Nullable Object> map = asMap(holding, checkpoint, state);
+                Map<String, @Nullable Object> map = shown.asMap();
                 if (when.localTime() != null) {
                     map.put("at", when.localTime());
                 }
@@ -60,26 +56,18 @@ final class ShowCommand implements Callable<Integer> {
             if (when.localTime() != null) {
                 out.println("At " + when.localTime() + ":");
             }
-            out.println(holding + ", checkpoint " + checkpoint.number() + " of " + checkpoint.written() + ", position "
-                    + checkpoint.position());
-            new StateText(state, out, depth).print();
-            long calls = holdings.calls(store, holding, checkpoint.position());
+            out.println(shown.heading());
+            new StateText(shown.state(), out, depth).print();
+            String log = object.command("log", holding) + " --from " + (shown.position() + 1);
+            long calls = when.isCheckpoint() ? holdings.calls(store, holding, shown.position()) : 0;
             if (calls > 0) {
                 out.println(
                         (calls == 1 ? "1 call after this checkpoint is" : calls + " calls after this checkpoint are")
-                                + " in the log: " + object.command("log", holding) + " --from "
-                                + (checkpoint.position() + 1));
+                                + " in the log: " + log);
+            } else if (shown.pendingCommands() > 0) {
+                out.println(shown.pending() + " See: " + log);
             }
             return object.told(store, out);
         }
-    }
-
-    static Map<String, @Nullable Object> asMap(StoredObject holding, Checkpoint checkpoint, State state) {
-        Map<String, @Nullable Object> map = new LinkedHashMap<>();
-        map.put("name", holding.name());
-        map.put("key", holding.key());
-        map.put("checkpoint", ListCommand.asMap(checkpoint));
-        map.put("state", StateJson.of(state));
-        return map;
     }
 }

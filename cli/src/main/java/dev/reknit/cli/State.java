@@ -1,8 +1,8 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.encoding.StateChanges;
 import dev.reknit.runtime.encoding.StateNode;
 import dev.reknit.runtime.encoding.StateTree;
-import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.view.Json;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,36 +13,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The state of one object at one checkpoint, or the arguments of one call, read without their classes. For one thread. */
+/** The state of one object at one position, or the arguments of one call, read without their classes. For one thread. */
 final class State {
     private static final Set<String> PRIMITIVES =
             Set.of("boolean[]", "byte[]", "short[]", "char[]", "int[]", "long[]", "float[]", "double[]");
 
-    private final StateTree tree;
+    private final LongFunction<StateNode> objects;
     private final StateNode root;
 
     /** Creates the part of a tree that something in it refers to. */
     State(StateTree tree, StateNode root) {
-        this.tree = tree;
-        this.root = root;
+        this(tree::node, root);
     }
 
-    /** Reads a checkpoint, and those that it builds on. */
-    static State of(Store store, StoredObject holding, Checkpoint checkpoint) {
-        StateTree tree = new StateTree();
-        for (Checkpoint each : holding.chain(checkpoint)) {
-            store.readSnapshot(each.snapshot(), (number, type, data) -> {
-                if (number > 1) {
-                    byte[] bytes = new byte[data.remaining()];
-                    data.get(bytes);
-                    tree.record(type, bytes);
-                }
-            });
-        }
-        return new State(tree, tree.node(checkpoint.header().root()));
+    /** Creates one that finds the objects by their numbers. */
+    State(LongFunction<StateNode> objects, StateNode root) {
+        this.objects = objects;
+        this.root = root;
     }
 
     StateNode root() {
@@ -51,7 +42,7 @@ final class State {
 
     /** What a reference refers to; all others are themselves. */
     StateNode resolved(StateNode node) {
-        return node instanceof StateNode.Reference reference ? tree.node(reference.number()) : node;
+        return node instanceof StateNode.Reference reference ? objects.apply(reference.number()) : node;
     }
 
     /** How often each object is referred to, by its number; the root once by the store. */
@@ -65,7 +56,7 @@ final class State {
         for (StateNode each : inner(node)) {
             if (each instanceof StateNode.Reference reference) {
                 if (counts.merge(reference.number(), 1, Integer::sum) == 1) {
-                    count(tree.node(reference.number()), counts);
+                    count(objects.apply(reference.number()), counts);
                 }
             } else {
                 count(each, counts);
@@ -118,7 +109,7 @@ final class State {
 
     /** Sets have no positions; what is in them is known by what it is. */
     private void elements(StateNode.Elements list, Map<String, StateNode> parts) {
-        boolean isSet = list.type().endsWith("Set");
+        boolean isSet = StateChanges.isSet(list.type());
         int index = 0;
         for (StateNode each : list.elements()) {
             put(parts, isSet ? label(each) : "[" + index++ + "]", each);
@@ -152,7 +143,7 @@ final class State {
                 : value.apply(one).toString().compareTo(value.apply(other).toString());
     }
 
-    private String label(StateNode key) {
+    String label(StateNode key) {
         return "[" + brief(resolved(key)) + "]";
     }
 

@@ -43,7 +43,8 @@ final class StateJson {
         if (node instanceof StateNode.Reference reference && shown.contains(reference.number())) {
             return Map.of("@ref", reference.number());
         }
-        return structure(state.resolved(node));
+        StateNode resolved = state.resolved(node);
+        return resolved instanceof StateNode.Value ? value(resolved) : structure(resolved);
     }
 
     private Object structure(StateNode node) {

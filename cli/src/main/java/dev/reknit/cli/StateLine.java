@@ -26,6 +26,13 @@ final class StateLine {
         return line.text.toString();
     }
 
+    /** Returns the root with its type. */
+    static String ofValue(State state) {
+        StateLine line = new StateLine(state);
+        line.add(state.root(), 0);
+        return line.text.toString();
+    }
+
     private void add(StateNode node, int level) {
         StateNode shown = state.resolved(node);
         if (shown instanceof StateNode.Value) {

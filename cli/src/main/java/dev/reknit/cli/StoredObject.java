@@ -1,7 +1,9 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,21 +37,17 @@ record StoredObject(
                                         .toList()) + "."));
     }
 
-    /** The newest one at some time or position. */
-    Checkpoint at(PointInTime moment) {
-        List<Checkpoint> before = checkpoints.stream()
-                .filter(each -> moment.isAtOrAfter(each.snapshot()))
-                .toList();
-        if (before.isEmpty()) {
-            throw new CannotException(this + " has no checkpoint" + (checkpoints.isEmpty() ? "." : tooEarly(moment)));
+    /** Reads a checkpoint, and those that it builds on. */
+    StateTree read(Store store, Checkpoint checkpoint) {
+        StateTree tree = new StateTree();
+        for (Checkpoint each : chain(checkpoint)) {
+            store.readSnapshot(each.snapshot(), (number, type, data) -> {
+                if (number > 1) {
+                    tree.record(type, LogReader.bytes(data));
+                }
+            });
         }
-        return before.get(before.size() - 1);
-    }
-
-    private String tooEarly(PointInTime moment) {
-        Checkpoint first = checkpoints.get(0);
-        return " at or before " + moment + "; the first is of " + first.written() + ", at position " + first.position()
-                + ".";
+        return tree;
     }
 
     /** The full checkpoint that one builds on, those between, and itself. */

@@ -25,8 +25,9 @@ record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
         Holdings holdings = Holdings.of(store);
         LogSelection later = new LogSelection(holdings, any -> true, PointInTime.of(reach + 1), PointInTime.NEWEST);
         long[] calls = {0};
-        store.read(store.first(), new LogReader(holdings, later, event -> {
+        store.read(store.first(), new LogReader(store, holdings, later, event -> {
             if (event instanceof LogEvent.Call call && call.mark() == null
+                    || event instanceof LogEvent.Commit commit && commit.method() != null
                     || event instanceof LogEvent.Unit unit && unit.unit().kind().isKept()) {
                 calls[0]++;
             }

@@ -25,6 +25,7 @@ class DocumentTest {
     void commands_sayWhatTheDocumentSays() throws Exception {
         Path folder = above.resolve("reknit-store");
         Shelf.fill(folder);
+        Shop.fill(above.resolve("shop-store"));
         SoftAssertions all = new SoftAssertions();
         int compared = 0;
         Matcher session = SESSION.matcher(Files.readString(DOCUMENT).replace("\r", ""));
@@ -33,6 +34,7 @@ class DocumentTest {
             while (command.find()) {
                 Shelf.Said said = Shelf.run((Object[]) command.group(1)
                         .replace("reknit-store", folder.toString())
+                        .replace("shop-store", above.resolve("shop-store").toString())
                         .split(" "));
                 all.assertThat((said.out() + said.err()).replace(folder.toString(), "reknit-store"))
                         .as(command.group(1))

@@ -143,12 +143,17 @@ class LogTest {
 
         Shelf.Said said = Shelf.run("export", copy.resolve("store"));
 
-        assertThat(said.out().lines()).hasSize(2);
+        assertThat(said.out().lines()).hasSize(3).first().asString().contains("\"pendingCommands\":2");
         assertThat(said.err().lines())
-                .containsExactly(
-                        "com.acme.OrderBook \"main\": 2 calls are in no checkpoint, and not exported.",
-                        "com.acme.OrderBook \"north\": 1 call is in no checkpoint, and not exported.",
-                        "To export all, have the program write checkpoints while it has these objects: reknit checkpoint PID");
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("\"main\"", "2 pending commands"),
+                        line -> assertThat(line).contains("\"north\"", "1 pending command"),
+                        line -> assertThat(line).contains("reknit checkpoint PID"));
+        for (String each : List.of("show", "diff")) {
+            assertThat(Shelf.run(each, copy.resolve("store"), "OrderBook", "main")
+                            .out())
+                    .contains("2 pending commands");
+        }
         assertThat(Shelf.run("export", copy.resolve("store"), "OrderBook", "spare")
                         .err())
                 .isEmpty();

@@ -42,7 +42,7 @@ class CommandLineTest {
     void storeInUse_isShown() {
         assertThat(run(0, "list", url)).contains("dev.reknit.jdbc.woven.Account  owner 1", "owner 2");
         assertThat(run(0, "show", url + "#default", "Account", "owner 2")).contains("balance = 7");
-        assertThat(run(0, "log", url, "Account", "owner 1")).contains("deposit(amount = 5)");
+        assertThat(run(0, "log", url, "Account", "owner 1")).contains("Account.deposit", "balance = 5");
         assertThat(run(0, "verify", url)).contains("Nothing is wrong.");
     }
 

@@ -73,7 +73,7 @@ final class EditHistory extends History {
         for (; contents != null && copyRevision < count; copyRevision++) {
             ByteInput in = new ByteInput(edits, start(copyRevision), end);
             int from = in.skip(in.count());
-            contents.apply(Arrays.copyOfRange(edits, from, in.at));
+            contents.apply(Arrays.copyOfRange(edits, from, in.at), null);
         }
         return contents;
     }

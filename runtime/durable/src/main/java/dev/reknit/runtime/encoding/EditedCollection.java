@@ -20,7 +20,7 @@ final class EditedCollection {
     }
 
     /** Reads an entry; {@code stored} provides the body that the graph has. */
-    void read(ByteInput in, Supplier<PieceTable> stored) {
+    void read(ByteInput in, Supplier<PieceTable> stored, PieceTable.@Nullable Observer observer) {
         if (damage != null) {
             return;
         }
@@ -29,7 +29,7 @@ final class EditedCollection {
                 revision = in.four();
             } else {
                 contents = contents == null ? stored.get() : contents;
-                apply(in, contents);
+                apply(in, contents, observer);
             }
         } catch (StateReadException e) {
             damage = e;
@@ -37,7 +37,7 @@ final class EditedCollection {
         }
     }
 
-    private void apply(ByteInput in, PieceTable to) {
+    private void apply(ByteInput in, PieceTable to, PieceTable.@Nullable Observer observer) {
         int first = in.four();
         // A writer that has restarted knows only the bytes of the revision that it builds on.
         int current = revision != null && Integer.compareUnsigned(revision - first, countEdits(in)) <= 0
@@ -47,7 +47,7 @@ final class EditedCollection {
         for (; !in.atEnd(); next++) {
             int from = in.skip(in.count());
             if (next == current) {
-                to.apply(Arrays.copyOfRange(in.bytes, from, in.at));
+                to.apply(Arrays.copyOfRange(in.bytes, from, in.at), observer);
                 current++;
             }
         }

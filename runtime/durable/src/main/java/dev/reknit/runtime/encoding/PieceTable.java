@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +34,11 @@ final class PieceTable {
     private @Nullable Piece root;
     private long editBytes;
 
+    /** Is shown each splice before it is applied. */
+    interface Observer {
+        void splice(int index, ByteInput removed, ByteInput added);
+    }
+
     /** Keeps the bytes of the body, and overwrites primitive elements in them. */
     PieceTable(byte[] body, Descriptor type, Scan scan) {
         this.body = body;
@@ -57,7 +63,7 @@ final class PieceTable {
      *
      * @throws StateReadException if it does not fit; the table is unusable then
      */
-    void apply(byte[] edit) {
+    void apply(byte[] edit, @Nullable Observer observer) {
         ElementBlock all = index();
         ByteInput in = new ByteInput(edit, 0, edit.length);
         scan.fields(type, in, null);
@@ -67,7 +73,7 @@ final class PieceTable {
             editBytes++;
         }
         while (!in.atEnd()) {
-            splice(in, all);
+            splice(in, all, observer);
         }
         if (editBytes > 0) {
             editBytes += edit.length;
@@ -80,13 +86,19 @@ final class PieceTable {
         }
     }
 
-    private void splice(ByteInput in, ElementBlock all) {
+    private void splice(ByteInput in, ElementBlock all, @Nullable Observer observer) {
         int index = in.count();
         int removed = in.count();
         if (removed > size(root) - index) {
             throw in.damaged("a splice of " + removed + " elements at index " + index + " of " + size(root));
         }
         int from = in.skip(in.count());
+        if (observer != null) {
+            ByteArrayOutputStream old = new ByteArrayOutputStream();
+            copy(root, index, index + removed, old::write);
+            observer.splice(
+                    index, new ByteInput(old.toByteArray(), 0, old.size()), new ByteInput(in.bytes, from, in.at));
+        }
         if (editBytes == 0 && all.width > 0 && in.at - from == removed * all.width) {
             System.arraycopy(in.bytes, from, body, all.offset(index), in.at - from);
             return;
@@ -142,18 +154,29 @@ final class PieceTable {
 
     private void compact() {
         ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(length())).put(fields);
-        copy(root, to);
+        copy(root, 0, size(root), to::put);
         body = to.array();
         block = null;
         root = null;
         editBytes = 0;
     }
 
-    private static void copy(@Nullable Piece tree, ByteBuffer to) {
-        for (Piece each = tree; each != null; each = each.right) {
-            copy(each.left, to);
-            to.put(each.block.bytes, each.block.offset(each.from), each.ownLength());
+    private interface Bytes {
+        void put(byte[] bytes, int from, int length);
+    }
+
+    /** Copies the elements of a tree that are within a range of indexes. */
+    private static void copy(@Nullable Piece tree, int from, int end, Bytes to) {
+        if (tree == null || end <= 0 || from >= tree.size) {
+            return;
         }
+        copy(tree.left, from, end, to);
+        int before = size(tree.left);
+        int count = tree.end - tree.from;
+        int first = tree.block.offset(tree.from + Math.max(0, Math.min(count, from - before)));
+        int last = tree.block.offset(tree.from + Math.max(0, Math.min(count, end - before)));
+        to.put(tree.block.bytes, first, last - first);
+        copy(tree.right, from - before - count, end - before - count, to);
     }
 
     /** A range of a block, and the root of a subtree with its totals. */

@@ -2,10 +2,12 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.StoredGraph.Piece;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -46,6 +48,11 @@ public final class StateTree {
         return numbers;
     }
 
+    /** Returns whether there is an object with a number. */
+    public boolean has(long number) {
+        return stored.slots().find(number) >= 0;
+    }
+
     /**
      * Shows one object. What it refers to is shown by number.
      *
@@ -71,6 +78,12 @@ public final class StateTree {
             for (Piece each : stored.pieces(slot)) {
                 piece(each, entries);
             }
+            if (hasKnownOrder(type, fields, entries.keySet())) {
+                entries.keySet().stream()
+                        .sorted(StateTree::compare)
+                        .toList()
+                        .forEach(key -> entries.put(key, entries.remove(key)));
+            }
             return new StateNode.Entries(number, type.name(), fields, entries);
         }
         Set<StateNode> changed = null;
@@ -84,8 +97,27 @@ public final class StateTree {
                 change(stored.input(each), changed);
             }
         }
-        return new StateNode.Elements(
-                number, type.name(), fields, changed == null ? elements : new ArrayList<>(changed));
+        List<StateNode> all = changed == null ? elements : new ArrayList<>(changed);
+        if (hasKnownOrder(type, fields, all)) {
+            all.sort(StateTree::compare);
+        }
+        return new StateNode.Elements(number, type.name(), fields, all);
+    }
+
+    /** Changes by key leave a tree out of order. Only strings and boxed primitives can be sorted without classes. */
+    private static boolean hasKnownOrder(Descriptor type, Map<String, StateNode> fields, Collection<StateNode> keys) {
+        return type.name().startsWith("java.util.Tree")
+                && new StateNode.Value("null", null).equals(fields.get("comparator"))
+                && keys.stream()
+                        .allMatch(each -> each instanceof StateNode.Value key
+                                && key.value() != null
+                                && key.type().equals(key.value().getClass().getSimpleName()));
+    }
+
+    @SuppressWarnings("unchecked") // The tree has compared them.
+    private static int compare(StateNode one, StateNode other) {
+        Comparable<Object> first = (Comparable<Object>) Objects.requireNonNull(((StateNode.Value) one).value());
+        return first.compareTo(((StateNode.Value) other).value());
     }
 
     /**
@@ -115,7 +147,7 @@ public final class StateTree {
         return fields;
     }
 
-    private void entries(ByteInput in, Map<StateNode, StateNode> to) {
+    void entries(ByteInput in, Map<StateNode, StateNode> to) {
         while (!in.atEnd()) {
             StateNode key = value('L', in);
             to.put(key, value('L', in));
@@ -139,7 +171,7 @@ public final class StateTree {
         }
     }
 
-    private void elements(Descriptor type, ByteInput in, List<StateNode> to) {
+    void elements(Descriptor type, ByteInput in, List<StateNode> to) {
         while (!in.atEnd()) {
             if (type.contents().size == 0) {
                 to.add(value('L', in));
@@ -170,7 +202,7 @@ public final class StateTree {
         }
     }
 
-    private StateNode value(char letter, ByteInput in) {
+    StateNode value(char letter, ByteInput in) {
         return letter == 'L' ? reference(in) : primitive(letter, in);
     }
 

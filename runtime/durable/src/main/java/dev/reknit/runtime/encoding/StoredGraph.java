@@ -31,6 +31,7 @@ final class StoredGraph {
 
     private final Slots slots = new Slots();
     private final Scan scan = new Scan(this::stored);
+    private @Nullable StateChanges observer;
     private long size;
     private boolean hasEdits;
 
@@ -97,14 +98,17 @@ final class StoredGraph {
     }
 
     private void objects(ByteInput in) {
+        int part = parts.size() - 1;
         while (!in.atEnd()) {
             int slot = slots.of(in.number());
             int type = in.count();
             int length = in.count();
             int from = in.skip(length);
-            int part = parts.size() - 1;
+            if (observer != null) {
+                observer.entry(slot, type, new ByteInput(in.bytes, from, from + length));
+            }
             if (type == ClassTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
-                edit(slot, new ByteInput(in.bytes, from, from + length));
+                edit(slot, part, new ByteInput(in.bytes, from, from + length));
             } else if (type < ClassTable.FIRST) {
                 pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
             } else {
@@ -121,19 +125,19 @@ final class StoredGraph {
         }
     }
 
-    private void edit(int slot, ByteInput entry) {
+    private void edit(int slot, int part, ByteInput entry) {
         hasEdits = true;
         unresolved.set(slot);
         switch (entry.bytes[entry.at]) {
             case EditEntries.EDITS, EditEntries.REVISION -> {
                 outdated += entry.left();
                 edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
-                        .read(entry, () -> takeBody(slot, entry));
+                        .read(entry, () -> takeBody(slot, entry), observer == null ? null : observer::splice);
             }
             case EditEntries.STORED_KEYS -> {
                 byStoredKey.set(slot);
                 pieces.computeIfAbsent(slot, any -> new ArrayList<>())
-                        .add(new Piece(ClassTable.CHANGES, parts.size() - 1, entry.at + 1, entry.end));
+                        .add(new Piece(ClassTable.CHANGES, part, entry.at + 1, entry.end));
             }
             case EditEntries.FIELDS -> {
                 outdated += entry.left();
@@ -236,6 +240,11 @@ final class StoredGraph {
         parts.add(bytes);
         held += bytes.length;
         return parts.size() - 1;
+    }
+
+    /** Shows each entry to an observer before it is applied; null ends that. */
+    void observe(@Nullable StateChanges changes) {
+        observer = changes;
     }
 
     boolean hasEdits() {

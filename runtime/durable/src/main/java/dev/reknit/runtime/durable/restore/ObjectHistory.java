@@ -41,7 +41,7 @@ public final class ObjectHistory {
      * @param base as its header has it
      * @param counts from which position on; never, as long as its unit is not decided
      */
-    record Logged(long first, long last, long base, boolean isCopy, long counts) {}
+    public record Logged(long first, long last, long base, boolean isCopy, long counts) {}
 
     /**
      * What a state is made of: files, then checkpoints in the log, then the calls behind a position up to the last one.
@@ -64,7 +64,7 @@ public final class ObjectHistory {
         }
     }
 
-    ObjectHistory(Identity identity) {
+    public ObjectHistory(Identity identity) {
         this.identity = identity;
         names.add(identity);
     }
@@ -74,7 +74,7 @@ public final class ObjectHistory {
         return identity;
     }
 
-    Set<Identity> names() {
+    public Set<Identity> names() {
         return names;
     }
 
@@ -145,7 +145,7 @@ public final class ObjectHistory {
      * @param counts whether a file is of no later moment
      * @param logFrom where the log begins
      */
-    Recipe at(long last, Predicate<Snapshot> counts, long logFrom) {
+    public Recipe at(long last, Predicate<Snapshot> counts, long logFrom) {
         long from = beginning(last);
         List<StoredCheckpoint> chain = chain(from, last, counts);
         long position = chain.isEmpty() ? from : chain.get(chain.size() - 1).position();

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A state that an object had, in memory and still encoded: the records of a checkpoint, and the calls behind it. */
-final class PastState {
+public final class PastState {
     private final Recipe recipe;
     private final Deque<ObjectHistory.Logged> ahead;
     private final List<Value> values = new ArrayList<>();
@@ -86,21 +86,20 @@ final class PastState {
         return bytes;
     }
 
-    ObjectHistory object() {
+    public ObjectHistory object() {
         return recipe.object();
     }
 
     /** Null if the calls begin with what the constructor makes. */
-    @Nullable
-    CheckpointHeader header() {
+    public @Nullable CheckpointHeader header() {
         return header;
     }
 
-    void values(EncodedRecords.Taker to) {
+    public void values(EncodedRecords.Taker to) {
         values.forEach(each -> to.take(each.type(), each.bytes().toByteArray()));
     }
 
-    void calls(RecordReader to) {
+    public void calls(RecordReader to) {
         calls.forEach(each -> to.read(each.position(), each.type(), each.data().duplicate()));
     }
 }

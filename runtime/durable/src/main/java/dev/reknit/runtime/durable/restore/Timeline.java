@@ -57,7 +57,7 @@ public final class Timeline {
      * @param given the names of snapshots that are known to be of no later moment
      * @param from the same for the log, up to this position
      */
-    Timeline(List<Store> stores, Moment moment, Set<String> given, long from) {
+    public Timeline(List<Store> stores, Moment moment, Set<String> given, long from) {
         this.stores = stores;
         this.moment = moment;
         this.given = given;

@@ -1,0 +1,161 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.restore.ObjectHistory;
+import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
+import dev.reknit.runtime.durable.restore.PastState;
+import dev.reknit.runtime.durable.restore.Timeline;
+import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.Store;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the acknowledged states of a store's objects as of a time or position, without the application's classes.
+ * Changes nothing in the store. For one thread.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class StoredStates {
+    /** One pass over the log loads states whose files take about so many bytes. */
+    private static final long BATCH_BYTES = 16 << 20;
+
+    private final Store store;
+    private final Instant time;
+    private final Timeline timeline;
+    private final Map<Identity, ObjectHistory> objects = new HashMap<>();
+    private final long last;
+
+    /**
+     * The state of one object.
+     *
+     * @param tree null if nothing but commands had been saved, or if the state is not retained
+     * @param root the number of the object in the tree
+     * @param position of the last record whose effect is in the tree
+     * @param checkpoint the number of the newest file that was read; 0 for none
+     * @param commits how many commits of the log were applied after that file
+     * @param pendingCommands how many later calls only the application can replay
+     * @param isRetained false if a file or a part of the log is gone that the state needs
+     */
+    public record StoredState(
+            Identity identity,
+            @Nullable StateTree tree,
+            long root,
+            long position,
+            long checkpoint,
+            long commits,
+            long pendingCommands,
+            boolean isRetained) {}
+
+    /**
+     * Indexes a store.
+     *
+     * @param time {@link Instant#MAX} to go by the position
+     * @param position {@link Long#MAX_VALUE} to go by the time
+     */
+    public StoredStates(Store store, Instant time, long position) {
+        this.store = store;
+        this.time = time;
+        this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0);
+        timeline.objects().forEach(object -> object.names().forEach(name -> objects.put(name, object)));
+        // A damaged log may end before the newest file. The highest position stands for undecided commits.
+        this.last = timeline.last() < store.durable() ? timeline.last() : Math.min(position, Long.MAX_VALUE - 1);
+    }
+
+    /**
+     * Passes on the states of some objects, in their order. Holds only a few in memory at a time.
+     *
+     * @throws dev.reknit.runtime.store.StoreException if a file that one needs is damaged
+     */
+    public void read(List<Identity> identities, Consumer<StoredState> to) {
+        Map<Identity, Recipe> batch = new LinkedHashMap<>();
+        long bytes = 0;
+        for (Identity each : identities) {
+            Recipe recipe = recipe(objects.computeIfAbsent(each, ObjectHistory::new));
+            batch.put(each, recipe);
+            bytes += recipe.files().stream()
+                    .mapToLong(file -> file.snapshot().bytes())
+                    .sum();
+            if (bytes > BATCH_BYTES) {
+                load(batch, to);
+                batch.clear();
+                bytes = 0;
+            }
+        }
+        if (!batch.isEmpty()) {
+            load(batch, to);
+        }
+    }
+
+    /** Returns the objects that have a redo record whose base is missing, each with the position of that record. */
+    public Map<Identity, Long> gaps() {
+        Map<Identity, Long> gaps = new LinkedHashMap<>();
+        for (ObjectHistory object : timeline.objects()) {
+            Recipe recipe = recipe(object);
+            long reached = recipe.files().isEmpty() ? 0 : newest(recipe).position();
+            for (ObjectHistory.Logged each : recipe.logged()) {
+                if (each.base() <= reached) {
+                    reached = each.last();
+                } else if (each.first() == each.last()) {
+                    gaps.putIfAbsent(object.identity(), each.last());
+                }
+            }
+        }
+        return gaps;
+    }
+
+    private Recipe recipe(ObjectHistory object) {
+        return object.at(last, file -> !file.created().isAfter(time), store.first());
+    }
+
+    private void load(Map<Identity, Recipe> batch, Consumer<StoredState> to) {
+        Map<ObjectHistory, PastState> loaded = new HashMap<>();
+        timeline.load(List.copyOf(batch.values())).forEach(each -> loaded.put(each.object(), each));
+        batch.forEach((identity, recipe) ->
+                to.accept(decode(identity, recipe, Objects.requireNonNull(loaded.get(recipe.object())))));
+    }
+
+    private static StoredState decode(Identity identity, Recipe recipe, PastState past) {
+        CheckpointHeader header = past.header();
+        if (header == null || !recipe.isKnown()) {
+            return new StoredState(identity, null, 0, 0, 0, 0, pendingCommands(past), recipe.isKnown());
+        }
+        StateTree tree = new StateTree();
+        past.values(tree::record);
+        long file = recipe.files().isEmpty() ? 0 : newest(recipe).number();
+        return new StoredState(
+                identity,
+                tree,
+                header.root(),
+                recipe.position(),
+                file,
+                recipe.logged().size(),
+                pendingCommands(past),
+                true);
+    }
+
+    private static StoredCheckpoint newest(Recipe recipe) {
+        return recipe.files().get(recipe.files().size() - 1);
+    }
+
+    private static long pendingCommands(PastState past) {
+        Set<Long> calls = new HashSet<>();
+        past.calls((position, type, data) -> {
+            if (RecordType.isCall(type)) {
+                calls.add(position);
+            } else if (type == RecordType.ABORT) {
+                calls.remove(data.getLong(data.position() + Long.BYTES));
+            }
+        });
+        return calls.size();
+    }
+}

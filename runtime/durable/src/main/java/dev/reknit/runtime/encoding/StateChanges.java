@@ -1,0 +1,196 @@
+package dev.reknit.runtime.encoding;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what records change in the objects that a {@link StateTree} has already, in time proportional to the records.
+ * New objects appear as references in these changes.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class StateChanges {
+    private final StateTree tree;
+    private final StoredGraph stored;
+    private final int oldSlots;
+    private final List<Change> changes = new ArrayList<>();
+
+    /** The objects that are compared at the end, as they were before. */
+    private final Map<Long, StateNode> replaced = new LinkedHashMap<>();
+
+    /** The slot of the current entry. */
+    private int slot;
+
+    /** The kinds of change. */
+    public enum Operation {
+        /** A field, key or index has a value. */
+        SET,
+        /** An element was inserted. */
+        ADD,
+        /** A key or element was removed. */
+        REMOVE
+    }
+
+    /**
+     * One change of the object with a number.
+     *
+     * @param place the name of a field, an {@code Integer} index, or a {@link StateNode} that is a key or set element
+     * @param before the previous value; null if there was none, or the record does not show it
+     * @param after null for a removal
+     */
+    public record Change(
+            long object,
+            Operation operation,
+            Object place,
+            @Nullable StateNode before,
+            @Nullable StateNode after) {}
+
+    private StateChanges(StateTree tree) {
+        this.tree = tree;
+        this.stored = tree.stored();
+        this.oldSlots = stored.slots().count();
+    }
+
+    /**
+     * Returns the changes by the records that an action gives to a tree.
+     *
+     * @throws StateReadException if they are damaged
+     */
+    public static List<Change> of(StateTree tree, Runnable records) {
+        StateChanges found = new StateChanges(tree);
+        found.stored.observe(found);
+        try {
+            records.run();
+        } finally {
+            found.stored.observe(null);
+        }
+        found.replaced.forEach(found::compare);
+        return found.changes;
+    }
+
+    /** Takes an entry before it is applied. */
+    void entry(int entrySlot, int type, ByteInput in) {
+        slot = entrySlot;
+        if (type == ClassTable.MORE || in.atEnd() || isSkipped()) {
+            return;
+        }
+        byte kind = in.bytes[in.at];
+        if (type != ClassTable.CHANGES || kind == EditEntries.FIELDS) {
+            replaced.put(number(), tree.node(number()));
+        } else if (kind < EditEntries.EDITS || kind == EditEntries.STORED_KEYS) {
+            in.at += kind == EditEntries.STORED_KEYS ? 1 : 0;
+            readKeys(in);
+        }
+    }
+
+    private void readKeys(ByteInput in) {
+        while (!in.atEnd()) {
+            boolean there = in.bool();
+            StateNode key = tree.value('L', in);
+            if (!there) {
+                changes.add(new Change(number(), Operation.REMOVE, key, null, null));
+            } else if (type().contents() == Contents.ENTRIES) {
+                changes.add(new Change(number(), Operation.SET, key, null, tree.value('L', in)));
+            } else {
+                changes.add(new Change(number(), Operation.ADD, key, null, key));
+            }
+        }
+    }
+
+    /** Takes a splice of the current entry. */
+    void splice(int index, ByteInput removed, ByteInput added) {
+        if (isSkipped()) {
+            return;
+        }
+        if (type().contents() == Contents.ENTRIES) {
+            Map<StateNode, StateNode> before = new LinkedHashMap<>();
+            Map<StateNode, StateNode> after = new LinkedHashMap<>();
+            tree.entries(removed, before);
+            tree.entries(added, after);
+            compare(number(), before, after, Operation.SET);
+        } else {
+            List<StateNode> before = new ArrayList<>();
+            List<StateNode> after = new ArrayList<>();
+            tree.elements(type(), removed, before);
+            tree.elements(type(), added, after);
+            compare(number(), type().name(), index, before, after);
+        }
+    }
+
+    private boolean isSkipped() {
+        return slot >= oldSlots || replaced.containsKey(number());
+    }
+
+    private long number() {
+        return stored.slots().number(slot);
+    }
+
+    private Descriptor type() {
+        return stored.stored(stored.slots().classes[slot]).descriptor;
+    }
+
+    /** Returns whether the elements of a stored class are known by their values, not by their indexes. */
+    public static boolean isSet(String type) {
+        return type.endsWith("Set") && !type.equals("java.util.BitSet");
+    }
+
+    private void compare(long object, StateNode before) {
+        StateNode after = tree.node(object);
+        if (before instanceof StateNode.Fields old && after instanceof StateNode.Fields now) {
+            compare(object, old.fields(), now.fields(), Operation.SET);
+        } else if (before instanceof StateNode.Entries old && after instanceof StateNode.Entries now) {
+            compare(object, old.entries(), now.entries(), Operation.SET);
+        } else if (before instanceof StateNode.Elements old && after instanceof StateNode.Elements now) {
+            compare(object, now.type(), 0, old.elements(), now.elements());
+        }
+    }
+
+    private <K> void compare(long object, Map<K, StateNode> before, Map<K, StateNode> after, Operation put) {
+        before.forEach((key, value) -> {
+            if (!after.containsKey(key)) {
+                changes.add(new Change(object, Operation.REMOVE, key, value, null));
+            }
+        });
+        after.forEach((key, value) -> {
+            if (!value.equals(before.get(key))) {
+                changes.add(new Change(object, put, key, before.get(key), value));
+            }
+        });
+    }
+
+    /** Each index refers to the list as the changes before have left it. */
+    private void compare(long object, String type, int index, List<StateNode> before, List<StateNode> after) {
+        if (isSet(type)) {
+            compare(object, byValue(before), byValue(after), Operation.ADD);
+            return;
+        }
+        int oldEnd = before.size();
+        int end = after.size();
+        int from = 0;
+        while (from < Math.min(oldEnd, end) && before.get(from).equals(after.get(from))) {
+            from++;
+        }
+        while (from < Math.min(oldEnd, end) && before.get(oldEnd - 1).equals(after.get(end - 1))) {
+            oldEnd--;
+            end--;
+        }
+        for (int i = from; i < Math.max(oldEnd, end); i++) {
+            if (i >= end) {
+                changes.add(new Change(object, Operation.REMOVE, index + end, before.get(i), null));
+            } else if (i >= oldEnd) {
+                changes.add(new Change(object, Operation.ADD, index + i, null, after.get(i)));
+            } else if (!before.get(i).equals(after.get(i))) {
+                changes.add(new Change(object, Operation.SET, index + i, before.get(i), after.get(i)));
+            }
+        }
+    }
+
+    private static Map<StateNode, StateNode> byValue(List<StateNode> elements) {
+        Map<StateNode, StateNode> all = new LinkedHashMap<>();
+        elements.forEach(each -> all.put(each, each));
+        return all;
+    }
+}
