@@ -8,20 +8,20 @@ import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Lets one attempt at a time run of all methods with a name, in all programs that keep their locks in the same place: those of one machine, or
- * of one database.
+ * Runs one attempt at a time of all methods with the same lock name, in all processes that share a lock store: a folder,
+ * a database, a quorum or a cluster.
  *
  * <pre>{@code
  * @Locked("invoices")
  * void sendInvoices() { ... }
  * }</pre>
  *
- * <p>The lock is a lease, which is renewed as long as the method runs. If that is late, the thread is interrupted, the call throws {@link
- * LockedException}, and durable objects take nothing more from it. Other systems can tell a late write by its {@code Lease.token()}: each holder has a
- * higher one than those before it.
+ * <p>The lock is a lease that is renewed while the method runs. If it is lost, the thread is interrupted, the call throws
+ * {@link LockedException}, and durable objects reject its writes. Other systems can reject a late write by the fencing
+ * token, {@code Lease.token()}, which rises with each holder.
  *
- * <p>Each attempt of a {@link Retry} takes the lock anew. An attempt of a method that returns a stage holds it until the stage completes, and waits for
- * it without a thread. A call within another one that has the same lock goes on with that. Within a transaction, the lock is held until that ends.
+ * <p>The lock is reentrant. Each attempt of a {@link Retry} acquires it again. A method that returns a stage holds it
+ * until the stage completes. Inside a transaction, it is held until the transaction ends.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -49,4 +49,15 @@ public @interface Locked {
 
     /** The unit of {@link #maxWait()}. */
     ChronoUnit maxWaitUnit() default ChronoUnit.SECONDS;
+
+    /**
+     * The minimum time for which the lock stays taken after an attempt begins, in {@link #minHoldUnit()}; 0 or more. It
+     * applies even if the attempt fails or the process ends, and the caller does not wait for it. Example: {@code maxWait
+     * = 0, minHold = 30} runs a scheduled job once per firing on instances whose clocks differ by less than 30 seconds.
+     */
+    @InUnit("minHoldUnit")
+    long minHold() default 0;
+
+    /** The unit of {@link #minHold()}. */
+    ChronoUnit minHoldUnit() default ChronoUnit.SECONDS;
 }

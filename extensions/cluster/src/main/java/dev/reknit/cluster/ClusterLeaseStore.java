@@ -3,10 +3,14 @@ package dev.reknit.cluster;
 import dev.reknit.runtime.lock.LeaseStore;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Locks and leads in the log of a cluster; {@link LeaseTable} has the rules. */
 final class ClusterLeaseStore implements LeaseStore {
+    /** A minimum hold time is a second lease, so that members of earlier versions can apply the log. */
+    private static final String HOLD = "hold ";
+
     private final String holder;
     private final Duration length;
     private final LeaseTable table;
@@ -37,6 +41,10 @@ final class ClusterLeaseStore implements LeaseStore {
     public LeaseStore.Answer take(String name, long above) {
         Cluster.plainly(() -> reads.awaitNewest(name));
         LeaseTable.Held held = table.find(name);
+        LeaseTable.Held hold = table.find(HOLD + name);
+        if (hold != null && !isOver(hold)) {
+            return new LeaseStore.Answer(0, hold.taken().holder());
+        }
         UUID request = UUID.randomUUID();
         if (held == null || held.hasRunOut(System.nanoTime())) {
             long over = held == null ? 0 : held.renewed();
@@ -58,6 +66,35 @@ final class ClusterLeaseStore implements LeaseStore {
     }
 
     @Override
+    public boolean renew(String name, long token, Duration minHold) {
+        boolean held = renew(name, token);
+        if (held && !minHold.isZero()) {
+            table.all().stream()
+                    .filter(each -> each.taken().name().startsWith(HOLD) && isOver(each))
+                    .limit(2)
+                    .forEach(each -> release(each.taken().name(), each.token()));
+            LeaseTable.Held before = table.find(HOLD + name);
+            var unused = after(
+                    name,
+                    new Command.Take(
+                            HOLD + name,
+                            UUID.randomUUID(),
+                            holder,
+                            minHold.toNanos(),
+                            before == null ? 0 : before.renewed(),
+                            System.currentTimeMillis(),
+                            0));
+        }
+        return held;
+    }
+
+    /** Uses the time of day, because a restarted member would otherwise begin every hold time again. */
+    private static boolean isOver(LeaseTable.Held hold) {
+        return System.currentTimeMillis() - hold.taken().millis()
+                >= TimeUnit.NANOSECONDS.toMillis(hold.taken().lengthNanos());
+    }
+
+    @Override
     public void release(String name, long token) {
         Cluster.plainly(() -> calls.append(new Command.Hold(name, token, false), name));
     }
@@ -65,6 +102,11 @@ final class ClusterLeaseStore implements LeaseStore {
     private LeaseTable.@Nullable Held after(String name, Command command) {
         Cluster.plainly(() -> reads.await(calls.append(command, name), name));
         return table.find(name);
+    }
+
+    @Override
+    public String toString() {
+        return "the cluster of " + holder;
     }
 
     @Override

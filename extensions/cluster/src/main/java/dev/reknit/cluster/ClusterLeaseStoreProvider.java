@@ -8,6 +8,7 @@ import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.lock.LeaseStoreProvider;
 import dev.reknit.runtime.store.Stores;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,14 @@ public final class ClusterLeaseStoreProvider implements LeaseStoreProvider {
     @Override
     public Set<String> words() {
         return Set.of(STORE, LEASE);
+    }
+
+    @Override
+    public @Nullable LeaseStore openWithStore(
+            String store, Map<String, String> settings, @Nullable ClassLoader loader) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put(STORE, store);
+        return open(all, loader);
     }
 
     @Override

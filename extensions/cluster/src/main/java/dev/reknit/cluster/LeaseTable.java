@@ -3,6 +3,7 @@ package dev.reknit.cluster;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,10 @@ final class LeaseTable {
     @Nullable
     Held find(String name) {
         return held.get(name);
+    }
+
+    Collection<Held> all() {
+        return held.values();
     }
 
     boolean isHeld(long token) {

@@ -329,6 +329,6 @@ final class Database implements AutoCloseable {
 
     @Override
     public String toString() {
-        return Objects.requireNonNullElse(server.place, "the database");
+        return Objects.requireNonNullElse(server.place, "the application's data source");
     }
 }

@@ -1,7 +1,9 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.lock.LeaseStoreProvider;
+import dev.reknit.runtime.store.Stores;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
@@ -34,6 +36,14 @@ public final class JdbcLeaseStoreProvider implements LeaseStoreProvider {
         Duration length = length(settings);
         ConnectionSettings connection =
                 new ConnectionSettings("reknit.locks.", word -> settings.getOrDefault(word, ""), loader);
+        return new JdbcLeaseStore(connection.database(length.toMillis()), length);
+    }
+
+    @Override
+    public LeaseStore openWithStore(String store, Map<String, String> settings, @Nullable ClassLoader loader) {
+        Duration length = length(settings);
+        ConnectionSettings connection =
+                ConnectionSettings.of(Stores.of(Environment.current()).settings(store, loader));
         return new JdbcLeaseStore(connection.database(length.toMillis()), length);
     }
 

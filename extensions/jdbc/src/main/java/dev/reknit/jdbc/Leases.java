@@ -1,5 +1,6 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.FolderLocator.Held;
 import java.io.IOException;
@@ -175,30 +176,44 @@ record Leases(Database database) {
     /**
      * Deletes the rows of locks that have been free and unused for some time. Their tokens are behind the clock, so even
      * a version that does not know the floor continues above them. The floor covers a clock that is set back.
+     *
+     * <p>The tokens of keys can run ahead of the clock. One sweep raises the floor above them, and the next deletes them.
      */
     void deleteIdleLocks(long idleMillis) throws IOException {
-        String idle = " name like 'lock %' and token <= ? and expires <= ?";
+        String free = " from reknit_lease where expires <= " + database.now() + " and name like 'lock %'";
+        String keyed = "name like '%" + KeyedLockNames.of("", "%") + "'";
+        String idle = free + " and (token <= ? or (token <= ? and " + keyed + "))";
+        long limit = database.execute((connection, again) -> Sql.number(connection, "select " + database.now()))
+                - idleMillis;
+        long earlierFloor = database.execute(
+                (connection, again) -> Sql.number(connection, "select token from reknit_lease where name = ?", FLOOR));
         boolean more = true;
         while (more) {
             more = database.execute((connection, again) -> {
-                long limit = Sql.number(connection, "select " + database.now()) - idleMillis;
                 List<String> ids = Sql.list(
                         connection,
-                        "select id from reknit_lease where" + idle + " limit " + SWEEP_BATCH,
+                        "select id" + idle + " limit " + SWEEP_BATCH,
                         row -> "" + row.getLong(1),
                         limit,
-                        limit);
+                        earlierFloor);
                 if (!ids.isEmpty()) {
                     raiseFloor(connection, limit);
                     Sql.update(
                             connection,
-                            "delete from reknit_lease where id in (" + String.join(", ", ids) + ") and" + idle,
+                            "delete" + idle + " and id in (" + String.join(", ", ids) + ")",
                             limit,
-                            limit);
+                            earlierFloor);
                 }
                 return ids.size() == SWEEP_BATCH;
             });
         }
+        database.execute((connection, again) -> {
+            long highest = Sql.number(connection, "select max(token)" + free + " and " + keyed);
+            if (highest > 0) {
+                raiseFloor(connection, highest);
+            }
+            return true;
+        });
     }
 
     private void raiseFloor(Connection connection, long token) throws SQLException {

@@ -8,7 +8,8 @@ import net.bytebuddy.jar.asm.Type;
 final class LeaderOnlyCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {
-        for (Violation each : new LockNumbers(subject.annotation().text("value"), 0).violations()) {
+        for (Violation each : new LockNumbers(subject.annotation().text("value"), 0)
+                .violations(subject.annotation().number("minHold"))) {
             problems.error(subject.declaration(), each);
         }
         if (subject.guarded().result().getSort() != Type.VOID) {

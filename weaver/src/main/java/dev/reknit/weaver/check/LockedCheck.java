@@ -10,7 +10,8 @@ final class LockedCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {
         AnnotationValues locked = subject.annotation();
-        for (Violation each : new LockNumbers(locked.text("value"), locked.number("maxWait")).violations()) {
+        for (Violation each :
+                new LockNumbers(locked.text("value"), locked.number("maxWait")).violations(locked.number("minHold"))) {
             problems.error(subject.declaration(), each);
         }
         Scopes.checkScope(subject, problems);

@@ -176,6 +176,15 @@ public final class Configuration {
     }
 
     /**
+     * Returns the configured types of stores, by name. A name that only an environment variable has is in lower case.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Map<String, String> storeTypes(@Nullable ClassLoader loader) {
+        return sources.of(loader).storeTypes();
+    }
+
+    /**
      * Checks that no settings are missing, before something is opened whose defaults would put data in the wrong place.
      *
      * @param subject for the message, such as {@code store default}

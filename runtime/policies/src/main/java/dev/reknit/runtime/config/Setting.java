@@ -18,9 +18,12 @@ public record Setting(String key, String value, String origin) {
         value = Texts.trimmed(value);
     }
 
-    /** Formats the setting for a message, without the secrets of a URL. */
+    /** Formats the setting for a message, without a password or the secrets of a URL. */
     @Override
     public String toString() {
+        if (key.matches("(?i)reknit\\..*\\.[^.]*(pas+w|pass|pwd)[^.]*")) { // Misspelled keys too.
+            return key + " = \"***\" (" + origin + ")";
+        }
         boolean mayBeUrl = key.startsWith("reknit.") || LocationKeys.hasPath(key);
         return key + " = \"" + (mayBeUrl ? Redaction.of(value) : value) + "\" (" + origin + ")";
     }

@@ -3,7 +3,10 @@ package dev.reknit.runtime.config;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +81,26 @@ record Settings(List<Source> sources) {
             source.settings().forEach(all::add);
         }
         return all;
+    }
+
+    /** As {@link Configuration#storeTypes}. */
+    Map<String, String> storeTypes() {
+        List<String> keys = new ArrayList<>(values().keySet());
+        for (Source source : sources) {
+            if (source instanceof Source.Variables variables) {
+                variables.byName().keySet().forEach(each -> keys.add(each.toLowerCase(Locale.ROOT)));
+            }
+        }
+        Pattern form = Pattern.compile("reknit[._]store[._]([^.]+)[._]type");
+        Map<String, String> types = new HashMap<>();
+        for (String key : keys) {
+            Matcher name = form.matcher(key);
+            Setting type = name.matches() ? find(List.of(Key.STORE + name.group(1) + ".type")) : null;
+            if (type != null) {
+                types.put(name.group(1), type.value().strip());
+            }
+        }
+        return types;
     }
 
     /** The value of each key that can be told. */

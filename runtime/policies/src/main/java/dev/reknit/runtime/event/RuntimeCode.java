@@ -38,6 +38,9 @@ public enum RuntimeCode implements Condition {
     RATE_LIMIT_CLEANUP_FAILED("ratelimit", WARN, "idle rate limit buckets not deleted", "table sqlState", ""),
     CLASSIFIER_FAILED("plan", WARN, "classifier or predicate threw, outcome not classified", "at failure", ""),
     RESULT_CLOSE_FAILED("plan", WARN, "discarded result could not be closed", "at resultType failure", ""),
+    LOCK_STORE_OPENED("lock", INFO, "lock store opened", "location", ""),
+    LOCK_FOLDER_TEMPORARY(
+            "lock", WARN, "no writable home folder, locks are temporary files", "folder", "set reknit.locks.folder"),
     LOCK_ACQUIRED("lock", DEBUG, "lock acquired", "", ""),
     LEADERSHIP_ACQUIRED("lock", INFO, "leadership acquired", "", ""),
     LEADER_ELECTION_FAILED("lock", WARN, "leader election failed, this process does not lead", "failure", ""),

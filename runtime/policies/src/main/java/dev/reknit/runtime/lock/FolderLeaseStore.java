@@ -1,40 +1,48 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.runtime.internal.IdleSweep;
+import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 
 /**
- * Leases of the programs of one machine: each is a file that the operating system locks for a process. So it ends with the process, and not before, and
- * needs no renewal. The file has the last token, and who has it.
+ * Leases for the processes of one machine. Each is a {@link LockFile} that the operating system locks, so it needs no
+ * renewal and ends with its process.
  *
  * @hidden Internal; not part of the API.
  */
 public final class FolderLeaseStore implements LeaseStore {
-    /** A system takes a process's lock away when the process closes the file in any place, so no file is opened twice. */
-    private static final Set<Path> OPEN = new HashSet<>();
-
     private static final int LONGEST_NAME = 150;
     private static final String SUFFIX = ".lock";
-    private static final Pattern HELD = Pattern.compile("([0-9]{1,18})\n(process ([0-9]{1,18}))\n");
+
+    /** The file with a token at least as high as that of every deleted lock. */
+    private static final String FLOOR = "floor";
+
+    /** Up to so many idle names without a key are kept, as those of annotations will be used again. */
+    private static final int KEPT_NAMES = 64;
+
+    private static final String SELF = "this program";
+    private static final long PID = ProcessHandle.current().pid();
 
     private final Path folder;
-    private final Map<String, RandomAccessFile> held = new HashMap<>();
+    private final Map<String, LockFile> held = new ConcurrentHashMap<>();
+    private final IdleSweep sweep = new IdleSweep(() -> deleteIdle(System.currentTimeMillis() - IdleSweep.IDLE_MILLIS));
 
     FolderLeaseStore(Path folder) {
         this.folder = folder.toAbsolutePath().normalize();
@@ -52,68 +60,76 @@ public final class FolderLeaseStore implements LeaseStore {
 
     @Override
     public Answer take(String name, long above) {
-        Path path = path(name);
-        synchronized (OPEN) {
-            if (!OPEN.add(path)) {
-                return new Answer(0, "this program");
+        return take(
+                name, true, last -> new Answer(LeaseStore.nextToken(last, above, System.currentTimeMillis()), SELF));
+    }
+
+    /**
+     * Takes a lease if it is free here and an issuer grants it.
+     *
+     * @param durably whether to fsync the token
+     * @param issuer gets the last token of this folder
+     */
+    Answer take(String name, boolean durably, LongFunction<Answer> issuer) {
+        try {
+            createFolder();
+            LockFile file = LockFile.open(path(name));
+            if (file == null) {
+                return new Answer(0, SELF);
             }
-            boolean taken = false;
             try {
-                Answer answer = take(name, above, path);
-                taken = answer.token() != 0;
+                Answer answer = take(file, durably, issuer);
+                if (answer.token() != 0) {
+                    held.put(name, file);
+                }
                 return answer;
-            } catch (IOException e) {
-                throw new IllegalStateException(
-                        "the lock in " + path + " cannot be taken: " + e
-                                + ". Give this user access to the folder, or set"
-                                + " reknit.locks.folder to another one",
-                        e);
             } finally {
-                if (!taken) {
-                    OPEN.remove(path);
+                if (!held.containsKey(name)) {
+                    file.close();
                 }
             }
+        } catch (IOException e) {
+            throw unwritable(name, e);
         }
     }
 
-    private Answer take(String name, long above, Path path) throws IOException {
-        Files.createDirectories(folder);
-        RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
-        boolean taken = false;
-        try {
-            boolean isOwn = isLocked(file); // First, or another holder could come and go after the token was read.
-            String[] before = read(file).split("\n", 2);
-            if (!isOwn) {
-                return new Answer(0, before.length < 2 ? "another process" : before[1].strip());
-            }
-            long last = before[0].isBlank() ? 0 : Long.parseLong(before[0]);
-            long token = LeaseStore.nextToken(last, above, System.currentTimeMillis());
-            file.seek(0);
-            file.write((token + "\nprocess " + ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.UTF_8));
-            file.setLength(file.getFilePointer());
-            file.getFD().sync();
-            held.put(name, file);
-            taken = true;
-            return new Answer(token, "this program");
-        } finally {
-            if (!taken) {
-                file.close();
-            }
+    private Answer take(LockFile file, boolean durably, LongFunction<Answer> issuer) throws IOException {
+        boolean locked = file.tryLock();
+        LockFile.Content before = file.content();
+        if (!locked) {
+            return new Answer(0, before.process() == 0 ? "another process" : "process " + before.process());
+        }
+        if (before.isOnHold()) {
+            return new Answer(0, "the minHold of an earlier call, until " + Instant.ofEpochMilli(before.untilMillis()));
+        }
+        Answer answer = issuer.apply(before.token() != 0 ? before.token() : floor());
+        if (answer.token() != 0) {
+            file.write(new LockFile.Content(answer.token(), PID, 0), durably);
+        }
+        return answer;
+    }
+
+    private void createFolder() throws IOException {
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(folder);
         }
     }
 
-    private static String read(RandomAccessFile file) throws IOException {
-        byte[] text = new byte[(int) file.length()];
-        file.readFully(text);
-        return new String(text, StandardCharsets.UTF_8);
-    }
-
-    private static boolean isLocked(RandomAccessFile file) throws IOException {
+    /** Creates the folder if needed, and returns whether locks can be taken in it. */
+    boolean isUsable() {
         try {
-            return file.getChannel().tryLock(Long.MAX_VALUE - 1, 1, false) != null;
-        } catch (OverlappingFileLockException byAnotherClassLoader) {
+            createFolder();
+            return Files.isWritable(folder);
+        } catch (IOException e) {
             return false;
         }
+    }
+
+    private IllegalStateException unwritable(String name, IOException cause) {
+        return new IllegalStateException(
+                "the lock file " + path(name) + " cannot be written: " + cause
+                        + ". Give this user access to the folder, or set reknit.locks.folder to another one",
+                cause);
     }
 
     private Path path(String name) {
@@ -130,34 +146,94 @@ public final class FolderLeaseStore implements LeaseStore {
     }
 
     @Override
-    public void release(String name, long token) {
-        synchronized (OPEN) {
-            RandomAccessFile file = held.remove(name);
+    public boolean renew(String name, long token, Duration minHold) {
+        LockFile file = held.get(name);
+        try {
             if (file != null) {
-                OPEN.remove(path(name));
-                try (file) {
-                    file.seek(0);
-                    file.setLength(read(file).indexOf('\n') + 1);
-                } catch (IOException e) {
-                    throw new IllegalStateException("the lock in " + path(name) + " cannot be given back: " + e, e);
+                file.write(new LockFile.Content(token, PID, System.currentTimeMillis() + minHold.toMillis()), true);
+            }
+            return file != null;
+        } catch (IOException e) {
+            throw unwritable(name, e);
+        }
+    }
+
+    @Override
+    public void release(String name, long token) {
+        LockFile file = held.remove(name);
+        if (file != null) {
+            try (file) {
+                file.write(
+                        new LockFile.Content(
+                                file.content().token(), 0, file.content().untilMillis()),
+                        false);
+            } catch (IOException e) {
+                throw unwritable(name, e);
+            }
+            sweep.nameReleased();
+        }
+    }
+
+    /** Deletes the files of free locks that were last used before a time. */
+    void deleteIdle(long beforeMillis) throws IOException {
+        List<Path> idle = new ArrayList<>();
+        List<Path> plain = new ArrayList<>();
+        long highest = 0;
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "lock+*" + SUFFIX)) {
+            for (Path each : files) {
+                if (each.toFile().lastModified() < beforeMillis) {
+                    long token = LockFile.peek(each).token();
+                    boolean keyed = KeyedLockNames.isKeyed(name(each));
+                    // Earlier versions have no keys. They ignore the floor, and continue from the clock.
+                    if (keyed || token < beforeMillis) {
+                        (keyed ? idle : plain).add(each);
+                        highest = Math.max(highest, token);
+                    }
                 }
+            }
+        }
+        if (plain.size() > KEPT_NAMES) {
+            idle.addAll(plain);
+        }
+        if (!idle.isEmpty() && raiseFloor(highest)) {
+            for (Path each : idle) {
+                LockFile.deleteIfFree(each, highest);
             }
         }
     }
 
-    /** The leases in a folder that other processes have, by name, as the files say. Takes no lock, so it is in nobody's way. */
+    private long floor() throws IOException {
+        return LockFile.peek(folder.resolve(FLOOR)).token();
+    }
+
+    /** Returns false if another sweep is doing the same. */
+    private boolean raiseFloor(long token) throws IOException {
+        try (LockFile turn = LockFile.open(folder.resolve(FLOOR + SUFFIX))) {
+            if (turn == null || !turn.tryLock()) {
+                return false;
+            }
+            Path next = folder.resolve(FLOOR + ".tmp");
+            Files.writeString(
+                    next,
+                    Math.max(token, floor()) + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.SYNC);
+            Files.move(next, folder.resolve(FLOOR), StandardCopyOption.ATOMIC_MOVE);
+            return true;
+        }
+    }
+
+    /** Lists the leases in a folder that other processes hold, by name, without taking any lock. */
     public static Map<String, Answer> holders(Path folder) throws IOException {
         Map<String, Answer> found = new TreeMap<>();
-        synchronized (OPEN) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(
-                    Locations.path(folder).toAbsolutePath().normalize(), "*" + SUFFIX)) {
-                for (Path each : files) {
-                    Matcher text = HELD.matcher(
-                            OPEN.contains(each) ? "" : Files.readString(each, StandardCharsets.ISO_8859_1));
-                    if (text.matches()
-                            && ProcessHandle.of(Long.parseLong(text.group(3))).isPresent()) {
-                        found.put(name(each), new Answer(Long.parseLong(text.group(1)), text.group(2)));
-                    }
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(Locations.path(folder).toAbsolutePath().normalize(), "*" + SUFFIX)) {
+            for (Path each : files) {
+                LockFile.Content content = LockFile.peek(each);
+                if (content.process() != 0
+                        && ProcessHandle.of(content.process()).isPresent()) {
+                    found.put(name(each), new Answer(content.token(), "process " + content.process()));
                 }
             }
         }
@@ -170,12 +246,14 @@ public final class FolderLeaseStore implements LeaseStore {
         return encoded.length() > LONGEST_NAME ? encoded : URLDecoder.decode(encoded, StandardCharsets.UTF_8);
     }
 
-    /** Where programs of the same user find each other. */
-    static Path usual() {
-        return Path.of(System.getProperty("java.io.tmpdir"), "reknit-locks-" + System.getProperty("user.name"));
-    }
-
     /** Leaves each lease to its holder, which cannot notice a loss and so must keep it until its call ends. */
     @Override
-    public void close() {}
+    public void close() {
+        sweep.close();
+    }
+
+    @Override
+    public String toString() {
+        return folder.toString();
+    }
 }

@@ -13,6 +13,7 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.metrics.Catalogue;
+import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
 /** Has attempts do nothing where another program leads. */
@@ -20,15 +21,17 @@ final class LeaderOnlyPolicy implements Policy {
     private final LeaderOnly leader;
     private final Guarded method;
     private final Environment environment;
+    private final long minHoldNanos;
 
     /** What the latest attempt had; null if another program led. */
     private volatile @Nullable Lease latest;
 
     LeaderOnlyPolicy(LeaderOnly leader, PlanContext context) {
-        Violation.refuseAny(new LockNumbers(leader.value(), 0).violations(), "LeaderOnly", "");
+        Violation.refuseAny(new LockNumbers(leader.value(), 0).violations(leader.minHold()), "LeaderOnly", "");
         this.leader = leader;
         this.method = context.method();
         this.environment = context.environment();
+        this.minHoldNanos = Nanos.of(leader.minHold(), leader.minHoldUnit());
         context.meters().gauge(Catalogue.LEADER, this::leads);
     }
 
@@ -52,7 +55,7 @@ final class LeaderOnlyPolicy implements Policy {
         try {
             return LeaseRegistry.of(environment)
                     .leadership(leader.value(), method.site().owner().getClassLoader())
-                    .lease();
+                    .lease(minHoldNanos);
         } catch (RuntimeException unusable) {
             environment.publish(new LeaseEvent.Troubled(
                     "leader " + leader.value(),
@@ -84,7 +87,7 @@ final class LeaderOnlyPolicy implements Policy {
                             name(),
                             "LeaderOnly(\"" + leader.value() + "\") on " + method.site()
                                     + ": the lead was lost while the method ran: " + lost
-                                    + ". What it did to other systems may have been done beside another leader",
+                                    + ". Another leader may have run at the same time",
                             run.failure()));
                 }
                 return PASS;

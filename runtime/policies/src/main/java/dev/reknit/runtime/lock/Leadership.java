@@ -2,6 +2,7 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RuntimeCode;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ final class Leadership implements AutoCloseable {
     private final LeaseStore store;
     private final Environment environment;
     private volatile @Nullable Lease lease;
-    private @Nullable Renewal renewal;
+    private volatile @Nullable Renewal renewal;
     private boolean asked;
     private long askedNanos;
 
@@ -26,11 +27,15 @@ final class Leadership implements AutoCloseable {
         this.environment = environment;
     }
 
-    /** The lease of this program; null if another one leads, or nobody can tell. */
+    /** Returns the lease of this process, held for at least some time; null if it does not lead. */
     @Nullable
-    Lease lease() {
+    Lease lease(long minHoldNanos) {
         Lease known = lease;
-        return known != null && known.whyLost() == null ? known : ask();
+        Lease leading = known != null && known.whyLost() == null ? known : ask();
+        if (leading != null && minHoldNanos > 0) {
+            Objects.requireNonNull(renewal).holdFor(minHoldNanos);
+        }
+        return leading;
     }
 
     private synchronized @Nullable Lease ask() {
@@ -44,28 +49,22 @@ final class Leadership implements AutoCloseable {
             return null;
         }
         asked = true;
-        askedNanos = now;
         try {
-            if (known != null && !known.isUsed()) {
-                giveUp(known);
+            if (known != null) {
+                resign(known, Objects.requireNonNull(renewal));
             }
             LeaseStore.Answer answer =
                     store.take(name, LeaseRegistry.of(environment).seen(name));
             return answer.token() == 0 ? null : begin(answer.token(), now + length, length == 0);
+        } catch (IllegalArgumentException misconfigured) {
+            throw misconfigured;
         } catch (RuntimeException unreachable) {
             environment.publish(new LeaseEvent.Troubled(
                     name, RuntimeCode.LEADER_ELECTION_FAILED.with(unreachable).text()));
             return null;
+        } finally {
+            askedNanos = environment.clock().nanoTime(); // Queued callers share the answer, however long it took.
         }
-    }
-
-    /** The store may count a lost lease as held still, and would give it to nobody. */
-    private void giveUp(Lease lost) {
-        if (renewal != null) {
-            renewal.stop();
-        }
-        store.release(name, lost.number());
-        lease = null;
     }
 
     private Lease begin(long token, long untilNanos, boolean isForGood) {
@@ -73,8 +72,13 @@ final class Leadership implements AutoCloseable {
         if (renewal != null) {
             renewal.stop();
         }
-        renewal = new Renewal(begun, store, environment);
-        renewal.start();
+        Renewal started = new Renewal(begun, store, environment);
+        // The store may still count a lost lease as held.
+        started.whenLost(() -> begun.whenUnused(() -> {
+            var unused = environment.scheduler().schedule(0, () -> resign(begun, started));
+        }));
+        started.start();
+        renewal = started;
         lease = begun;
         environment.publish(new LeaseEvent.Leading(name, token));
         return begun;
@@ -84,21 +88,20 @@ final class Leadership implements AutoCloseable {
     @Override
     public synchronized void close() {
         Lease known = lease;
-        if (renewal != null) {
-            renewal.stop();
-        }
-        if (known != null && known.isForGood()) {
-            known.whenUnused(() -> resign(known)); // It would never expire.
-        } else if (known != null && known.whyLost() == null) {
-            resign(known);
+        Renewal running = renewal;
+        if (known != null && running != null) {
+            running.stop();
+            asked = false;
+            known.whenUnused(() -> resign(known, running));
         }
     }
 
-    private synchronized void resign(Lease known) {
-        if (known.equals(lease) && !known.isUsed()) {
-            lease = null;
-            asked = false;
-            store.release(name, known.number());
+    private synchronized void resign(Lease known, Renewal its) {
+        if (!known.isUsed()) {
+            if (known.equals(lease)) {
+                lease = null;
+            }
+            String unused = its.release();
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.internal.LocationException;
@@ -18,11 +19,12 @@ import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks and leaderships of an environment, by name, and the {@link LeaseStore} that they are kept in, as {@code reknit.locks.…} says ({@code
- * docs/locks.md}). It is opened when it is first needed. An environment of a test has its own, unless one is configured. Safe for use by several threads.
+ * The locks and leaderships of an environment. Opens the {@link LeaseStore} that the properties under {@code reknit.locks}
+ * select when it is first needed. A test environment keeps its locks in memory unless a store is configured. Thread-safe.
  */
 public final class LeaseRegistry implements AutoCloseable {
     private static final String PREFIX = "reknit.locks.";
@@ -30,6 +32,7 @@ public final class LeaseRegistry implements AutoCloseable {
     private static final String FOLDER = "folder";
 
     private final Environment environment;
+    private final DefaultLocation defaultLocation;
 
     /** Each lock references its key, and its holder and waiters reference the lock. So only idle locks are collected. */
     private final Map<String, WeakReference<NamedLock>> locks = new WeakHashMap<>();
@@ -47,15 +50,16 @@ public final class LeaseRegistry implements AutoCloseable {
 
     private LeaseRegistry(Environment environment) {
         this.environment = environment;
+        this.defaultLocation = new DefaultLocation(environment);
     }
 
-    /** That of an environment. */
+    /** Returns the registry of an environment. */
     public static LeaseRegistry of(Environment environment) {
         return environment.part(LeaseRegistry.class, LeaseRegistry::new);
     }
 
     /**
-     * Takes a store in the place of a configured one. It is closed with this.
+     * Uses a lock store instead of the configured one, and closes it with this registry.
      *
      * @throws IllegalStateException if there is one already
      */
@@ -65,6 +69,7 @@ public final class LeaseRegistry implements AutoCloseable {
                     "There is a store of leases already. Set it before the first call that needs one");
         }
         store = other;
+        defaultLocation.closed();
         wasSupplied = true;
     }
 
@@ -75,6 +80,23 @@ public final class LeaseRegistry implements AutoCloseable {
      */
     public void watch(TransactionWatch transactions) {
         watches.add(transactions);
+    }
+
+    /**
+     * Notes a store that the application has bound, since locks follow a store by default. Never blocks.
+     *
+     * @param locks opens locks on the store's server; null for a local store
+     * @hidden Internal; not part of the API.
+     */
+    public void storeBound(String name, @Nullable Function<Map<String, String>, LeaseStore> locks) {
+        defaultLocation.storeBound(name, locks);
+    }
+
+    /** Running calls still exclude later ones, by their files in the temporary folder. */
+    private void closeIfOutdated() {
+        if (defaultLocation.isOutdated()) {
+            close();
+        }
     }
 
     Set<TransactionWatch> watches() {
@@ -96,6 +118,7 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     synchronized NamedLock lock(String name, @Nullable ClassLoader loader) {
+        closeIfOutdated();
         String lease = "lock " + name;
         WeakReference<NamedLock> entry = locks.get(lease);
         NamedLock known = entry == null ? null : entry.get();
@@ -109,10 +132,11 @@ public final class LeaseRegistry implements AutoCloseable {
 
     Leadership leadership(String name, @Nullable ClassLoader loader) {
         Leadership known = leaderships.get(name);
-        return known != null ? known : newLeadership(name, loader);
+        return known != null && !defaultLocation.isOutdated() ? known : newLeadership(name, loader);
     }
 
     private synchronized Leadership newLeadership(String name, @Nullable ClassLoader loader) {
+        closeIfOutdated();
         Leadership known = leaderships.get(name);
         if (known == null) {
             known = new Leadership("leader " + name, store(loader), environment);
@@ -122,8 +146,14 @@ public final class LeaseRegistry implements AutoCloseable {
     }
 
     private LeaseStore store(@Nullable ClassLoader loader) {
-        LeaseStore known = store != null ? store : open(loader);
-        store = known;
+        LeaseStore known = store;
+        if (known == null) {
+            known = open(loader);
+            store = known;
+            if (!(known instanceof MemoryLeaseStore)) {
+                environment.publish(RuntimeCode.LOCK_STORE_OPENED.with(known));
+            }
+        }
         if (environment == Environment.system() && atEnd == null) {
             atEnd = ExitHook.add("reknit-leases", this::giveBack);
         }
@@ -157,11 +187,14 @@ public final class LeaseRegistry implements AutoCloseable {
                 if (!word.equals(FOLDER) && !word.equals("lease")) {
                     throw new SettingException(
                             setting,
-                            "has no effect without " + PREFIX + TYPE
-                                    + ", so each machine would have locks of its own. Set that to one of "
-                                    + providers.keySet());
+                            "has no effect without " + PREFIX + TYPE + ". Set that to one of " + providers.keySet());
                 }
             });
+        }
+        Map<String, String> settings = new HashMap<>();
+        configured.forEach((word, setting) -> settings.put(word, setting.value().strip()));
+        if (type == null && folder == null && environment == Environment.system()) {
+            return defaultLocation.open(providers, settings, loader);
         }
         if (type == null || type.value().strip().equals(FOLDER)) {
             return ofThisMachine(folder, type != null);
@@ -172,8 +205,6 @@ public final class LeaseRegistry implements AutoCloseable {
                     type,
                     "allowed: " + FOLDER + (providers.isEmpty() ? "" : ", ") + String.join(", ", providers.keySet()));
         }
-        Map<String, String> settings = new HashMap<>();
-        configured.forEach((word, setting) -> settings.put(word, setting.value().strip()));
         LeaseStore opened = provider.open(settings, loader);
         return opened != null ? opened : ofThisMachine(folder, false);
     }
@@ -187,8 +218,8 @@ public final class LeaseRegistry implements AutoCloseable {
             }
         }
         return isAskedFor || environment == Environment.system()
-                ? new FolderLeaseStore(FolderLeaseStore.usual())
-                : new MemoryLeaseStore();
+                ? defaultLocation.onThisMachine()
+                : new MemoryLeaseStore(environment.clock());
     }
 
     /** Other programs lead at once, where nobody works any more. */
@@ -210,6 +241,7 @@ public final class LeaseRegistry implements AutoCloseable {
             atEnd = null;
         }
         giveBack();
+        defaultLocation.closed();
         leaderships.clear();
         locks.clear();
         if (store != null) {

@@ -84,14 +84,12 @@ public interface LeaseStore extends AutoCloseable {
 
     /**
      * Releases a lease with effect after the rest of a minimum hold time that {@link #renew(String, long, Duration)} has
-     * set. By default, the lease is left to expire in that case.
+     * set. The default suits a store that records hold times apart from leases.
      *
      * @return false if the store found that the lease had been lost
      */
     default boolean release(String name, long token, Duration minHold) {
-        if (minHold.isZero()) {
-            release(name, token);
-        }
+        release(name, token);
         return true;
     }
 

@@ -27,4 +27,15 @@ public interface LeaseStoreProvider {
      */
     @Nullable
     LeaseStore open(Map<String, String> settings, @Nullable ClassLoader loader);
+
+    /**
+     * Opens locks where a store of durable objects with the same type is, if no place is configured for them. As {@link
+     * #open}.
+     *
+     * @param store the name of that store, which may not be open
+     */
+    default @Nullable LeaseStore openWithStore(
+            String store, Map<String, String> settings, @Nullable ClassLoader loader) {
+        return null;
+    }
 }

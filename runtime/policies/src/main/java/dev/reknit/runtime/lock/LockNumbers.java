@@ -14,6 +14,15 @@ import java.util.List;
 public record LockNumbers(String value, long maxWait) {
     private static final int LONGEST_NAME = 200;
 
+    /** Returns the violations, including those of a minimum hold time. */
+    public List<Violation> violations(long minHold) {
+        List<Violation> found = violations();
+        if (minHold < 0) {
+            found.add(new Violation("minHold", Long.toString(minHold), "0 or more"));
+        }
+        return found;
+    }
+
     /** All that is not allowed; empty if all is. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();

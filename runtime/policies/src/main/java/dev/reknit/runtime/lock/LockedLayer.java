@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class LockedLayer implements Layer {
     private final LockedPolicy policy;
     private final Run run;
+    private String name = "";
 
     /** What the attempt waits for, or has its lock from; null if a call around it has the lock. */
     private NamedLock.@Nullable Request request;
@@ -25,14 +26,14 @@ final class LockedLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() {
-        String name = policy.lockName(run);
+        name = policy.lockName(run);
         Lease around = policy.held(name);
         outer = around != null && around.retain() ? around : null;
         if (outer != null) {
             return null;
         }
         NamedLock lock = policy.lock(name);
-        NamedLock.Request asked = policy.counted(lock.request());
+        NamedLock.Request asked = policy.request(lock);
         if (run.method().asynchronous() && !asked.isDone()) {
             request = asked;
             policy.expire(lock, asked);
@@ -47,6 +48,7 @@ final class LockedLayer implements Layer {
     public Invoker within(Invoker attempt) {
         return (self, arguments) -> {
             Lease lease = lease();
+            policy.hold(name);
             lease.enter();
             try {
                 return attempt.invoke(self, arguments);
@@ -76,6 +78,7 @@ final class LockedLayer implements Layer {
         if (held != null && lease != null) {
             String lost = lease.whyLost();
             held.end();
+            lost = lost != null ? lost : held.lostBeforeRelease();
             if (lost != null) {
                 run.fail(policy.lost(lost, run.failure()));
             }

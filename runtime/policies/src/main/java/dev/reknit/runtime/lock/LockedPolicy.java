@@ -26,11 +26,13 @@ final class LockedPolicy implements Policy {
     private final Guarded method;
     private final Environment environment;
     private final long maxWaitNanos;
+    private final long minHoldNanos;
     private final LockMeters meters;
     private final TransactionWatch spring;
 
     LockedPolicy(Locked locked, PlanContext context) {
-        Violation.refuseAny(new LockNumbers(locked.value(), locked.maxWait()).violations(), "Locked", "");
+        Violation.refuseAny(
+                new LockNumbers(locked.value(), locked.maxWait()).violations(locked.minHold()), "Locked", "");
         this.locked = locked;
         this.scope = new CallScope("Locked", locked.scope(), locked.value(), context);
         this.baseName = locked.value()
@@ -40,6 +42,7 @@ final class LockedPolicy implements Policy {
         this.method = context.method();
         this.environment = context.environment();
         this.maxWaitNanos = Nanos.of(locked.maxWait(), locked.maxWaitUnit());
+        this.minHoldNanos = Nanos.of(locked.minHold(), locked.minHoldUnit());
         this.meters = new LockMeters(context.meters());
         this.spring = SpringTransactions.of(method.site().owner().getClassLoader());
     }
@@ -78,8 +81,20 @@ final class LockedPolicy implements Policy {
         }
     }
 
-    /** Has what becomes of a request counted. */
-    NamedLock.Request counted(NamedLock.Request request) {
+    /** Records the minimum hold time before the body runs, so that it survives a crash. */
+    void hold(String lockName) {
+        if (minHoldNanos > 0) {
+            try {
+                lock(lockName).holdFor(minHoldNanos);
+            } catch (RuntimeException e) {
+                throw unusable(e);
+            }
+        }
+    }
+
+    /** Requests a lock, and counts the outcome. */
+    NamedLock.Request request(NamedLock lock) {
+        NamedLock.Request request = lock.request(maxWaitNanos, this::unusable);
         long began = environment.clock().nanoTime();
         var unused = request.whenComplete((done, failure) -> {
             if (failure == null) {
@@ -95,17 +110,21 @@ final class LockedPolicy implements Policy {
         try {
             return LeaseRegistry.of(environment)
                     .lock(lockName, method.site().owner().getClassLoader());
-        } catch (RuntimeException unusable) {
-            throw new LockedException(
-                    name(), "Locked on " + method.site() + ": there are no locks: " + unusable.getMessage(), unusable);
+        } catch (RuntimeException e) {
+            throw unusable(e);
         }
+    }
+
+    private LockedException unusable(RuntimeException cause) {
+        return new LockedException(
+                name(), "Locked on " + method.site() + ": the lock store is unusable: " + cause.getMessage(), cause);
     }
 
     /** Has the thread wait, as long as it may. */
     void await(NamedLock lock, NamedLock.Request request) {
         boolean got = false;
         try {
-            got = lock.await(request, maxWaitNanos);
+            got = lock.await(request);
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
             throw rejection("the thread was interrupted while it waited, and " + lock.refusal());
@@ -121,7 +140,7 @@ final class LockedPolicy implements Policy {
 
     /** Has an attempt of a method that returns a stage wait, as long as it may. */
     void expire(NamedLock lock, NamedLock.Request request) {
-        var expiry = environment.scheduler().schedule(maxWaitNanos, () -> request.fail(tooLate(lock)));
+        var expiry = environment.scheduler().schedule(request.remainingNanos(), () -> request.fail(tooLate(lock)));
         var unused = request.whenComplete((done, failure) -> expiry.cancel());
     }
 
@@ -139,7 +158,7 @@ final class LockedPolicy implements Policy {
         return new LockedException(
                 name(),
                 "Locked(\"" + locked.value() + "\") on " + method.site() + ": the lock was lost while the method ran: "
-                        + why + ". What it did to other systems may have been done beside another holder",
+                        + why + ". Another holder may have run at the same time",
                 failure);
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.internal.KeyedLockNames;
+import dev.reknit.runtime.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,6 +10,15 @@ import java.util.Map;
 final class MemoryLeaseStore implements LeaseStore {
     private final Map<String, Long> tokens = new HashMap<>();
     private final Map<String, Boolean> held = new HashMap<>();
+
+    /** The ends of minimum hold times. */
+    private final Map<String, Long> holds = new HashMap<>();
+
+    private final Clock clock;
+
+    MemoryLeaseStore(Clock clock) {
+        this.clock = clock;
+    }
 
     @Override
     public Duration length() {
@@ -22,7 +32,8 @@ final class MemoryLeaseStore implements LeaseStore {
 
     @Override
     public synchronized Answer take(String name, long above) {
-        if (Boolean.TRUE.equals(held.put(name, true))) {
+        holds.values().removeIf(until -> until - clock.nanoTime() <= 0);
+        if (holds.containsKey(name) || Boolean.TRUE.equals(held.put(name, true))) {
             return new Answer(0, "this program");
         }
         return new Answer(
@@ -38,6 +49,12 @@ final class MemoryLeaseStore implements LeaseStore {
     @Override
     public synchronized void release(String name, long token) {
         held.remove(name);
+    }
+
+    @Override
+    public synchronized boolean renew(String name, long token, Duration minHold) {
+        holds.put(name, clock.nanoTime() + minHold.toNanos());
+        return true;
     }
 
     @Override

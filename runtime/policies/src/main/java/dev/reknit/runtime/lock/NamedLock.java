@@ -1,14 +1,17 @@
 package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,7 @@ final class NamedLock {
     /** Whether somebody holds the lock, or the first in line asks for it. */
     private boolean busy;
 
+    private volatile @Nullable Renewal current;
     private volatile long turnBeganNanos;
 
     /** Who is to ask again; null if nobody is. */
@@ -43,7 +47,27 @@ final class NamedLock {
 
     /** An attempt that waits for the lock; completes when it has it. */
     final class Request extends CompletableFuture<@Nullable Void> {
+        private final long beganNanos = environment.clock().nanoTime();
+        private final long maxWaitNanos;
+        private final UnaryOperator<RuntimeException> unusable;
         private @Nullable Lease lease;
+        private volatile @Nullable String lostBeforeRelease;
+
+        private Request(long maxWaitNanos, UnaryOperator<RuntimeException> unusable) {
+            this.maxWaitNanos = maxWaitNanos;
+            this.unusable = unusable;
+        }
+
+        /** Returns how much longer it may wait. Requests to the store count as waiting. */
+        long remainingNanos() {
+            return Math.max(0, maxWaitNanos - (environment.clock().nanoTime() - beganNanos));
+        }
+
+        /** Returns the reason if releasing the lock revealed that it had been lost. */
+        @Nullable
+        String lostBeforeRelease() {
+            return lostBeforeRelease;
+        }
 
         /** What it has got; null as long as it has nothing. */
         @Nullable
@@ -74,9 +98,13 @@ final class NamedLock {
         this.environment = environment;
     }
 
-    /** Stands in line; the lock may be there when this returns. */
-    Request request() {
-        Request request = new Request();
+    /**
+     * Queues an attempt, which may have the lock when this returns.
+     *
+     * @param unusable converts the exception of a misconfigured store into that of the request
+     */
+    Request request(long maxWaitNanos, UnaryOperator<RuntimeException> unusable) {
+        Request request = new Request(maxWaitNanos, unusable);
         synchronized (this) {
             line.add(request);
             if (busy) {
@@ -95,13 +123,12 @@ final class NamedLock {
      * @return false if it did not come in time; the request is to be ended then
      * @throws InterruptedException if the thread was interrupted; the same
      */
-    boolean await(Request request, long nanos) throws InterruptedException {
+    boolean await(Request request) throws InterruptedException {
         Clock clock = environment.clock();
-        long began = clock.nanoTime();
         Thread thread = Thread.currentThread();
         var unused = request.whenComplete((done, failure) -> LockSupport.unpark(thread));
         while (!request.isDone()) {
-            long left = nanos - (clock.nanoTime() - began);
+            long left = request.remainingNanos();
             if (left <= 0) {
                 return false;
             }
@@ -110,7 +137,18 @@ final class NamedLock {
             }
             clock.park(left);
         }
-        return true;
+        try {
+            request.join();
+            return true;
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException unusable ? unusable : e;
+        }
+    }
+
+    /** Sets a minimum hold time for the current holder, as {@link Renewal#holdFor}. */
+    void holdFor(long nanos) {
+        Objects.requireNonNull(current, "the lock store was closed during the call")
+                .holdFor(nanos);
     }
 
     /** Why somebody who waits has not got it: who has it, or what is wrong. */
@@ -140,9 +178,14 @@ final class NamedLock {
         long before = environment.clock().nanoTime();
         LeaseStore.Answer answer;
         try {
-            answer = store.take(name, LeaseRegistry.of(environment).seen(name));
+            answer = store.take(
+                    name, LeaseRegistry.of(environment).seen(name), Duration.ofNanos(first.remainingNanos()));
+        } catch (IllegalArgumentException misconfigured) {
+            first.completeExceptionally(first.unusable.apply(misconfigured));
+            goOn();
+            return;
         } catch (RuntimeException unreachable) {
-            refusal = "nobody can tell who has it: " + unreachable.getMessage();
+            refusal = "the lock store is unavailable: " + unreachable.getMessage();
             askLater(first, pause);
             return;
         }
@@ -157,11 +200,12 @@ final class NamedLock {
         Lease lease = new Lease(name, answer.token(), environment.clock(), before + length, length == 0);
         Renewal renewal = new Renewal(lease, store, environment);
         first.lease = lease;
-        lease.whenFree(() -> release(lease, renewal));
+        current = renewal;
+        lease.whenFree(() -> release(first, renewal));
         renewal.start();
         environment.publish(new LeaseEvent.Acquired(name, answer.token()));
         if (!first.complete(null)) {
-            release(lease, renewal);
+            release(first, renewal);
         }
     }
 
@@ -218,14 +262,8 @@ final class NamedLock {
         }
     }
 
-    private void release(Lease lease, Renewal renewal) {
-        renewal.stop();
-        try {
-            store.release(name, lease.number());
-        } catch (RuntimeException unreachable) {
-            environment.publish(new LeaseEvent.Troubled(
-                    name, RuntimeCode.LEASE_RELEASE_FAILED.with(unreachable).text()));
-        }
+    private void release(Request holder, Renewal renewal) {
+        holder.lostBeforeRelease = renewal.release();
         goOn();
     }
 }

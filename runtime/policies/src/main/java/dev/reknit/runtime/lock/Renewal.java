@@ -4,6 +4,8 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Renews a lease at a third of its length, and has it lost shortly before it ends if that does not work. */
@@ -13,13 +15,20 @@ final class Renewal {
     /** The part of the length that those who rely on the lease have to stop in. */
     private static final int LAST = 10;
 
+    private static final String GONE = " was taken over by another process, or lost in a failover of the lock store";
+
     private final Lease lease;
     private final LeaseStore store;
     private final Environment environment;
     private final long lengthNanos;
     private @Nullable Cancellable next;
     private @Nullable Cancellable end;
+    private final AtomicBoolean released = new AtomicBoolean();
     private boolean stopped;
+    private volatile Hold hold = new Hold(0, 0);
+    private volatile Runnable whenLost = () -> {};
+
+    private record Hold(long sinceNanos, long nanos) {}
 
     Renewal(Lease lease, LeaseStore store, Environment environment) {
         this.lease = lease;
@@ -34,6 +43,58 @@ final class Renewal {
             renewAfter(lengthNanos / RENEWALS);
             watch();
         }
+    }
+
+    void whenLost(Runnable task) {
+        whenLost = task;
+    }
+
+    /**
+     * Keeps others from acquiring the lease for some time from now, even if this process ends.
+     *
+     * @throws RuntimeException if the store has not recorded that
+     */
+    void holdFor(long nanos) {
+        if (nanos > remainingHold().toNanos()) {
+            long now = environment.clock().nanoTime();
+            if (!store.renew(lease.toString(), lease.number(), Duration.ofNanos(nanos))) {
+                lose(lease + GONE);
+                throw new IllegalStateException(lease + GONE);
+            }
+            hold = new Hold(now, nanos);
+        }
+    }
+
+    private Duration remainingHold() {
+        Hold known = hold;
+        return known.nanos == 0
+                ? Duration.ZERO
+                : Duration.ofNanos(
+                        Math.max(0, known.nanos - (environment.clock().nanoTime() - known.sinceNanos)));
+    }
+
+    /** Stops renewing, and releases the lease. Returns the reason if that reveals that it was lost, else null. */
+    @Nullable
+    String release() {
+        if (released.getAndSet(true)) {
+            return null;
+        }
+        stop();
+        boolean seemedHeld = lease.whyLost() == null;
+        try {
+            if (!store.release(lease.toString(), lease.number(), remainingHold()) && seemedHeld) {
+                publish(RuntimeCode.LEASE_LOST, lease + GONE);
+                return lease + GONE;
+            }
+        } catch (RuntimeException unreachable) {
+            publish(RuntimeCode.LEASE_RELEASE_FAILED, unreachable);
+        }
+        return null;
+    }
+
+    private void publish(RuntimeCode code, Object value) {
+        environment.publish(
+                new LeaseEvent.Troubled(lease.toString(), code.with(value).text()));
     }
 
     private synchronized void renewAfter(long nanos) {
@@ -60,16 +121,14 @@ final class Renewal {
         Clock clock = environment.clock();
         long before = clock.nanoTime();
         try {
-            if (store.renew(lease.toString(), lease.number())) {
+            if (store.renew(lease.toString(), lease.number(), remainingHold())) {
                 lease.renewed(before + lengthNanos);
                 renewAfter(lengthNanos / RENEWALS);
             } else {
-                lose(lease + " was not renewed in time, and another program has it now");
+                lose(lease + GONE);
             }
         } catch (RuntimeException unreachable) {
-            environment.publish(new LeaseEvent.Troubled(
-                    lease.toString(),
-                    RuntimeCode.LEASE_RENEWAL_FAILED.with(unreachable).text()));
+            publish(RuntimeCode.LEASE_RENEWAL_FAILED, unreachable);
             renewAfter(lengthNanos / LAST);
         }
     }
@@ -77,8 +136,8 @@ final class Renewal {
     private void lose(String why) {
         if (stop()) {
             lease.lose(why);
-            environment.publish(new LeaseEvent.Troubled(
-                    lease.toString(), RuntimeCode.LEASE_LOST.with(why).text()));
+            publish(RuntimeCode.LEASE_LOST, why);
+            whenLost.run();
         }
     }
 

@@ -86,7 +86,7 @@ record LeaseRegisters(Proposer proposer, Clock clock, String holder, long length
         return extend(name, token, 0);
     }
 
-    private CompletableFuture<Boolean> extend(String name, long token, long millis) {
+    CompletableFuture<Boolean> extend(String name, long token, long millis) {
         if (KeyedLockNames.isKeyed(name)) {
             Proposer.Change extend =
                     (bytes, ageMillis) -> new KeyedLeases(bytes, ageMillis).extend(name, token, withMargin(millis));

@@ -31,6 +31,18 @@ record QuorumLeaseStore(Quorum quorum, LeaseRegisters leases) implements LeaseSt
     }
 
     @Override
+    public boolean renew(String name, long token, Duration minHold) {
+        return quorum.await(leases.extend(name, token, Math.max(leases.lengthMillis(), minHold.toMillis())));
+    }
+
+    /** A quorum loses no lease, so there is no loss to discover. */
+    @Override
+    public boolean release(String name, long token, Duration minHold) {
+        boolean unused = quorum.await(leases.extend(name, token, minHold.toMillis()));
+        return true;
+    }
+
+    @Override
     public void close() {
         quorum.close();
     }

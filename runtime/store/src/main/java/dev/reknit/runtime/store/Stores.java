@@ -7,6 +7,7 @@ import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Providers;
+import dev.reknit.runtime.lock.LeaseRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -95,6 +96,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         StoreSettings settings = settings(name, loader);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
         add(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
+        LeaseRegistry.of(environment)
+                .storeBound(name, store.files() instanceof RemoteFolder remote ? remote::openLocks : null);
         bound.add(name);
         toBindAgain.remove(name);
     }

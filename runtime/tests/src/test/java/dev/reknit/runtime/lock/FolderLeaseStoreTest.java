@@ -3,7 +3,11 @@ package dev.reknit.runtime.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +39,46 @@ class FolderLeaseStoreTest {
 
     private static long token(Process process) throws IOException {
         return Long.parseLong(process.inputReader().readLine());
+    }
+
+    @Test
+    void idleNames_areDeleted_andTheirTokensKeepRising(@TempDir Path folder) throws IOException {
+        try (FolderLeaseStore store = new FolderLeaseStore(folder)) {
+            for (int i = 0; i < 70; i++) {
+                store.release("lock order" + i, store.take("lock order" + i).token());
+            }
+            long ahead =
+                    store.take("lock a[key=1]", 2 * System.currentTimeMillis()).token();
+            store.release("lock a[key=1]", ahead);
+            long held = store.take("lock held").token();
+            long job = store.take("lock job").token();
+            store.renew("lock job", job, Duration.ofHours(1));
+            store.release("lock job", job);
+            try (InputStream openedBefore = Files.newInputStream(folder.resolve("lock+order0.lock"))) {
+                store.deleteIdle(System.currentTimeMillis() + 60_000);
+                assertThat(new String(openedBefore.readAllBytes(), StandardCharsets.UTF_8))
+                        .startsWith("deleted");
+            }
+            assertThat(folder.toFile().list()).containsOnly("floor", "floor.lock", "lock+held.lock", "lock+job.lock");
+            assertThat(store.take("lock job").token()).isZero();
+            assertThat(store.take("lock a[key=1]").token()).isGreaterThan(ahead);
+            store.release("lock a[key=1]", 0);
+            store.release("lock held", held);
+        }
+    }
+
+    @Test
+    void fileDeletedBetweenOpeningAndLocking_isNoLock(@TempDir Path folder) throws Exception {
+        Path path = Files.writeString(folder.resolve("a%2Fb.lock"), "deleted 1\n");
+        try (LockFile late = LockFile.open(path)) {
+            Files.delete(path);
+            Process other = start(folder);
+            assertThat(token(other)).isPositive();
+            assertThat(late.tryLock()).isFalse();
+            other.destroyForcibly().waitFor();
+            Files.writeString(path, "deleted 2\n");
+            assertThat(late.tryLock()).as("after a crash during the deletion").isTrue();
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.Scheduler;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.testkit.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ class LeaseSchedulesTest {
                 return;
             }
             if (request == null && asks) {
-                request = lock.request();
+                request = lock.request(Long.MAX_VALUE, failure -> failure);
             } else if (request != null && !asks) {
                 request.end();
                 request = null;

@@ -13,6 +13,7 @@ import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
@@ -71,12 +72,13 @@ class OpeningAndShutdownTest {
     @Test
     void suppliedLockStore_isNotReplacedAfterShutdown(Environment environment) {
         LeaseRegistry registry = LeaseRegistry.of(environment);
-        registry.use(new MemoryLeaseStore());
+        registry.use(new MemoryLeaseStore(SystemTime.INSTANCE));
         Reknit.shutdown();
 
         assertThatThrownBy(() -> registry.lock("a", null)).hasMessageContaining("LeaseRegistry.use");
-        registry.use(new MemoryLeaseStore());
-        assertThat(registry.lock("a", null).request().isDone()).isTrue();
+        registry.use(new MemoryLeaseStore(SystemTime.INSTANCE));
+        assertThat(registry.lock("a", null).request(0, failure -> failure).isDone())
+                .isTrue();
     }
 
     @Test

@@ -1,0 +1,109 @@
+package dev.reknit.runtime.lock;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.RuntimeCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the lock store if none is configured: the database or cluster of a store of durable objects, so that instances
+ * that share the store share their locks; otherwise a folder that no cleaner of temporary files empties.
+ */
+final class DefaultLocation {
+    /** Every instance must prefer the same store. */
+    private static final Comparator<String> DEFAULT_FIRST =
+            Comparator.comparing((String name) -> !name.equals("default")).thenComparing(Comparator.naturalOrder());
+
+    private final Environment environment;
+    private final Map<String, Optional<Function<Map<String, String>, LeaseStore>>> bound = new ConcurrentHashMap<>();
+
+    /** The store that the locks follow; empty for none; null if they are not at the default location. */
+    private volatile @Nullable String followed;
+
+    private volatile boolean outdated;
+
+    DefaultLocation(Environment environment) {
+        this.environment = environment;
+    }
+
+    /** As {@link LeaseRegistry#storeBound}. */
+    void storeBound(String name, @Nullable Function<Map<String, String>, LeaseStore> locks) {
+        bound.put(name, Optional.ofNullable(locks));
+        String current = followed;
+        if (locks != null && current != null && (current.isEmpty() || DEFAULT_FIRST.compare(name, current) <= 0)) {
+            outdated = true;
+        }
+    }
+
+    /** Returns whether a store was bound that changes the choice. */
+    boolean isOutdated() {
+        return outdated;
+    }
+
+    void closed() {
+        followed = null;
+        outdated = false;
+    }
+
+    LeaseStore open(
+            Map<String, LeaseStoreProvider> providers, Map<String, String> settings, @Nullable ClassLoader loader) {
+        followed = "";
+        Map<String, String> types = environment.configuration().storeTypes(loader);
+        Set<String> names = new TreeSet<>(DEFAULT_FIRST);
+        names.addAll(types.keySet());
+        names.addAll(bound.keySet());
+        for (String name : names) {
+            LeaseStoreProvider provider = providers.get(types.getOrDefault(name, ""));
+            Optional<Function<Map<String, String>, LeaseStore>> own = bound.get(name);
+            LeaseStore shared = own != null
+                    ? own.map(each -> each.apply(settings)).orElse(null)
+                    : provider == null ? null : provider.openWithStore(name, settings, loader);
+            if (shared != null) {
+                followed = name;
+                return paired(shared);
+            }
+        }
+        return onThisMachine();
+    }
+
+    LeaseStore onThisMachine() {
+        Path home = Path.of(System.getProperty("user.home", ""));
+        FolderLeaseStore lasting = new FolderLeaseStore(home.resolve(".reknit").resolve("locks" + machineSuffix()));
+        if (home.isAbsolute() && Files.isDirectory(home) && lasting.isUsable()) {
+            return paired(lasting);
+        }
+        FolderLeaseStore temporary = temporary();
+        environment.publish(RuntimeCode.LOCK_FOLDER_TEMPORARY.with(temporary));
+        return temporary;
+    }
+
+    /** Machines that mount the same home folder keep separate locks. */
+    private static String machineSuffix() {
+        try {
+            String id = Files.readString(Path.of("/etc/machine-id")).strip();
+            return id.isEmpty() ? "" : "-" + Integer.toHexString(id.hashCode());
+        } catch (IOException none) {
+            return "";
+        }
+    }
+
+    /** Where the temporary folder is read-only, no other process can hold a lock in it either. */
+    private static LeaseStore paired(LeaseStore main) {
+        FolderLeaseStore temporary = temporary();
+        return temporary.isUsable() ? new PairedLeaseStore(temporary, main) : main;
+    }
+
+    private static FolderLeaseStore temporary() {
+        return new FolderLeaseStore(
+                Path.of(System.getProperty("java.io.tmpdir"), "reknit-locks-" + System.getProperty("user.name")));
+    }
+}

@@ -1,0 +1,164 @@
+package dev.reknit.runtime.lock;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An open lock file. Its lines are the last token, the holder, and the end of a minimum hold time; the last two are
+ * optional.
+ *
+ * <p>A process can open a file just before it is deleted, and lock it afterwards. So a deleted file contains a tombstone,
+ * which sends that process back to the path. Earlier versions fail to parse it, and try again too.
+ */
+final class LockFile implements AutoCloseable {
+    /** Closing any descriptor of a file releases the lock of the process, so no file is opened twice. */
+    private static final Set<Path> OPEN = new HashSet<>();
+
+    private static final String TOMBSTONE = "deleted ";
+    private static final Pattern CONTENT =
+            Pattern.compile("([0-9]{1,18})\n(?:process ([0-9]{1,18})\n)?(?:until ([0-9]{1,18})\n)?");
+    private static final int TRIES = 20;
+
+    private final Path path;
+    private RandomAccessFile file;
+    private Content content = Content.of("");
+
+    /** The lines of a file; 0 for a missing one. */
+    record Content(long token, long process, long untilMillis) {
+        static Content of(String text) {
+            Matcher lines = CONTENT.matcher(text);
+            return lines.lookingAt()
+                    ? new Content(number(lines, 1), number(lines, 2), number(lines, 3))
+                    : new Content(0, 0, 0);
+        }
+
+        private static long number(Matcher lines, int group) {
+            return lines.group(group) == null ? 0 : Long.parseLong(lines.group(group));
+        }
+
+        boolean isOnHold() {
+            return untilMillis > System.currentTimeMillis();
+        }
+
+        String text() {
+            return token + "\n" + (process == 0 ? "" : "process " + process + "\n")
+                    + (untilMillis == 0 ? "" : "until " + untilMillis + "\n");
+        }
+    }
+
+    private LockFile(Path path) throws IOException {
+        this.path = path;
+        this.file = new RandomAccessFile(path.toFile(), "rw");
+    }
+
+    /** Opens or creates a file. Returns null if this process has it open already. */
+    static @Nullable LockFile open(Path path) throws IOException {
+        synchronized (OPEN) {
+            LockFile opened = OPEN.contains(path) ? null : new LockFile(path);
+            OPEN.add(path);
+            return opened;
+        }
+    }
+
+    /** Reads a file without locking it. One that is missing, or open in this process, reads as empty. */
+    static Content peek(Path path) throws IOException {
+        synchronized (OPEN) {
+            try {
+                return Content.of(OPEN.contains(path) ? "" : Files.readString(path, StandardCharsets.ISO_8859_1));
+            } catch (NoSuchFileException deleted) {
+                return Content.of("");
+            }
+        }
+    }
+
+    /** Deletes a file if it is free, and its token does not exceed a limit. */
+    static void deleteIfFree(Path path, long maxToken) throws IOException {
+        synchronized (OPEN) {
+            try (LockFile open = open(path)) {
+                if (open != null && open.tryLock() && !open.content.isOnHold() && open.content.token() <= maxToken) {
+                    open.write(TOMBSTONE + UUID.randomUUID() + "\n");
+                    try {
+                        Files.delete(path);
+                    } catch (IOException notWhileOpen) { // As on Windows.
+                        open.write(open.content, false);
+                        throw notWhileOpen;
+                    }
+                }
+            }
+        }
+    }
+
+    /** Locks the file unless another process holds it, and reads its {@link #content} in either case. */
+    boolean tryLock() throws IOException {
+        String tombstone = "";
+        for (int i = 0; i < TRIES; i++) {
+            boolean locked = lock(); // First, or another holder could come and go after the token was read.
+            String text = read();
+            content = Content.of(text);
+            // The same tombstone after reopening is that of a deletion that a crash has interrupted.
+            if (locked ? !text.startsWith(TOMBSTONE) || text.equals(tombstone) : content.process() != 0) {
+                return locked;
+            }
+            if (locked) {
+                tombstone = text;
+                file.close();
+                file = new RandomAccessFile(path.toFile(), "rw");
+            } else {
+                LockSupport.parkNanos(1_000_000); // Without a holder, it may be a sweep.
+            }
+        }
+        return false;
+    }
+
+    private boolean lock() throws IOException {
+        try {
+            return file.getChannel().tryLock(Long.MAX_VALUE - 1, 1, false) != null;
+        } catch (OverlappingFileLockException byAnotherClassLoader) {
+            return false;
+        }
+    }
+
+    private String read() throws IOException {
+        byte[] text = new byte[128];
+        file.seek(0);
+        return new String(text, 0, Math.max(0, file.read(text)), StandardCharsets.ISO_8859_1);
+    }
+
+    synchronized Content content() {
+        return content;
+    }
+
+    synchronized void write(Content next, boolean durably) throws IOException {
+        write(next.text());
+        content = next;
+        if (durably) {
+            file.getFD().sync();
+        }
+    }
+
+    private void write(String text) throws IOException {
+        file.seek(0);
+        file.write(text.getBytes(StandardCharsets.ISO_8859_1));
+        file.setLength(text.length());
+    }
+
+    @Override
+    public void close() throws IOException {
+        synchronized (OPEN) {
+            OPEN.remove(path);
+            file.close();
+        }
+    }
+}
