@@ -16,7 +16,7 @@ final class Drivers {
      * @return null if there is none
      */
     static @Nullable Driver find(List<Driver> drivers, String url, String name) {
-        return hasUnsupportedLogin(url)
+        return flaw(url) != null
                 ? null
                 : drivers.stream()
                         .filter(each -> name.isEmpty()
@@ -26,10 +26,13 @@ final class Drivers {
                         .orElse(null);
     }
 
-    /** These drivers would take the password for a host or port, and log it. */
-    private static boolean hasUnsupportedLogin(String url) {
-        return (url.startsWith("jdbc:postgresql:") || url.startsWith("jdbc:mariadb:"))
-                && Places.of(url).contains("***@");
+    /** Finds the mistakes for which a driver would log the password. */
+    private static @Nullable String flaw(String url) {
+        boolean postgres = url.startsWith("jdbc:postgresql:");
+        if ((postgres || url.startsWith("jdbc:mariadb:")) && Places.of(url).contains("***@")) {
+            return "the driver does not accept a login before the host; set user and password separately";
+        }
+        return postgres && url.matches("(?s).*%(?!\\p{XDigit}{2}).*") ? "write a percent sign in the url as %25" : null;
     }
 
     private static boolean accepts(Driver driver, String url) {
@@ -43,8 +46,9 @@ final class Drivers {
 
     /** Why there is none, and what to do about it. */
     static String missing(List<Driver> there, String url, String name) {
-        if (hasUnsupportedLogin(url)) {
-            return "the driver does not accept user:password@ in a url; set user and password separately";
+        String flaw = flaw(url);
+        if (flaw != null) {
+            return flaw;
         }
         List<String> names =
                 there.stream().map(each -> each.getClass().getName()).toList();

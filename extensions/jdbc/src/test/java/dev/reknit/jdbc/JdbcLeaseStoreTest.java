@@ -11,25 +11,84 @@ import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.testkit.ReknitTest;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks in a database, as two programs see them. */
 class JdbcLeaseStoreTest {
     private static final Duration LENGTH = Duration.ofSeconds(10);
     private static final String LOCK = "lock report";
-    private static final int STEPS = Boolean.getBoolean("reknit.slow") ? 100_000 : 1_000;
 
     private final TestDatabase database = newDatabase();
-    private final LeaseStore one = new JdbcLeaseStore(database.connect(), LENGTH);
+    private final JdbcLeaseStore one = new JdbcLeaseStore(database.connect(), LENGTH);
     private final LeaseStore two = new JdbcLeaseStore(database.connect(), LENGTH);
 
     TestDatabase newDatabase() {
         return TestDatabase.inMemory();
+    }
+
+    int steps() {
+        return Boolean.getBoolean("reknit.slow") ? 100_000 : 1_000;
+    }
+
+    @AfterEach
+    void close() {
+        one.close();
+        two.close();
+    }
+
+    @Test
+    void names_areComparedExactly() throws IOException {
+        List<String> names = List.of("lock a", "lock A", "lock a ", "lock \u00e4", "lock \ud83d\ude00");
+        assertThat(names).allMatch(each -> one.take(each).token() > 0);
+        assertThat(new Leases(database.connect()).held())
+                .map(each -> each.name())
+                .containsExactlyInAnyOrderElementsOf(names);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void minHold_outlastsTheHolder(boolean crashes) {
+        long token = one.take(LOCK).token();
+        assertThat(one.renew(LOCK, token, Duration.ofSeconds(60))).isTrue();
+        if (crashes) {
+            database.run("update reknit_lease set process = replace(process, ' "
+                    + ProcessHandle.current().pid() + " ', ' 999999999 x')");
+        } else {
+            assertThat(one.release(LOCK, token, Duration.ofSeconds(60))).isTrue();
+        }
+        database.pass(Duration.ofSeconds(59));
+        assertThat(two.take(LOCK).token()).isZero();
+        database.pass(Duration.ofSeconds(1));
+        assertThat(two.take(LOCK).token()).isGreaterThan(token);
+    }
+
+    @Test
+    void idleNames_areDeleted_andTokensRiseEvenIfTheClockIsSetBack() throws IOException {
+        long plain = one.take(LOCK).token();
+        one.release(LOCK, plain);
+        long ahead = one.take("lock a[key=1]", 9_000_000).token();
+        one.release("lock a[key=1]", ahead);
+        long held = one.take("lock a[key=2]").token();
+        database.pass(Duration.ofMinutes(1));
+        assertThat(one.renew("lock a[key=2]", held)).isTrue();
+        one.deleteIdle();
+        one.deleteIdle();
+        List<String> names = database.connect()
+                .execute((connection, again) ->
+                        Sql.list(connection, "select name from reknit_lease", row -> row.getString(1)));
+        assertThat(names).containsOnly("floor", "lock a[key=2]");
+        database.pass(Duration.ofMinutes(-5));
+        assertThat(two.take(LOCK).token()).isGreaterThan(plain);
+        assertThat(two.take("lock a[key=1]").token()).isGreaterThan(ahead);
     }
 
     @Test
@@ -98,7 +157,7 @@ class JdbcLeaseStoreTest {
         int holder = -1;
         long highest = 0;
         long left = 0;
-        for (int step = 0; step < STEPS; step++) {
+        for (int step = 0; step < steps(); step++) {
             String where = "seed " + seed + ", step " + step;
             int program = random.nextInt(programs.size());
             if (random.nextInt(5) == 0) {

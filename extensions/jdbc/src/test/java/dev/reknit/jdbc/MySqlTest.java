@@ -1,0 +1,151 @@
+package dev.reknit.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.reknit.runtime.quorum.MemberStore;
+import dev.reknit.samples.postgres.MySqlServer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Stores and locks on MariaDB and MySQL, each with its own driver. */
+@EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+@Timeout(600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MySqlTest {
+    private final List<HikariDataSource> pools = new ArrayList<>();
+    private MySqlServer server;
+
+    MySqlServer newServer() throws Exception {
+        return MySqlServer.mySql();
+    }
+
+    @BeforeAll
+    void startServer() throws Exception {
+        server = newServer();
+        server.execute("set global max_connections = 1000");
+    }
+
+    @AfterAll
+    void stopServer() {
+        server.close();
+    }
+
+    @AfterEach
+    void closePools() {
+        pools.forEach(HikariDataSource::close);
+        pools.clear();
+    }
+
+    private TestDatabase database() {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(server.newDatabaseUrl());
+        pool.setMinimumIdle(0);
+        pools.add(pool);
+        return TestDatabase.of(pool);
+    }
+
+    @Nested
+    class Log extends JdbcStoreContractTest.Log {
+        Log() {
+            super(database(), JdbcStoreContractTest.ENCRYPTED_AND_COMPRESSED);
+        }
+    }
+
+    @Nested
+    class Files extends JdbcFolderTest {
+        @Override
+        TestDatabase newDatabase() {
+            return database();
+        }
+
+        @Override
+        JdbcFolderTest another() {
+            return new Files();
+        }
+
+        @Override
+        int step() {
+            return 17;
+        }
+    }
+
+    @Nested
+    class Shared extends SharedStoreTest {
+        @Override
+        String newUrl() {
+            return server.newDatabaseUrl();
+        }
+    }
+
+    @Nested
+    class Locks extends JdbcLeaseStoreTest {
+        @Override
+        TestDatabase newDatabase() {
+            return database();
+        }
+
+        @Override
+        int steps() {
+            return 1_000;
+        }
+    }
+
+    @Nested
+    class Network extends NetworkFaults {
+        @Override
+        int port() {
+            return server.port();
+        }
+
+        @Override
+        String newUrl() {
+            return server.newDatabaseUrl();
+        }
+    }
+
+    @Test
+    void readOnlyServer_isNotWrittenEvenByTheSuperuser() {
+        try (Instance instance = new Instance(server.newDatabaseUrl(), false)) {
+            server.execute("set global read_only = on");
+            long rejected = instance.lock();
+            server.execute("set global read_only = off");
+            assertThat(rejected).isZero();
+            Instance.await(() -> instance.lock() > 0);
+        }
+    }
+
+    @Test
+    void killedServer_keepsAcknowledgedRecords() throws Exception {
+        try (MySqlServer own = newServer();
+                Instance instance = new Instance(own.newDatabaseUrl(), true)) {
+            instance.append(1);
+            own.kill();
+            own.start();
+            Instance.await(() -> instance.store().outage() == null);
+            instance.append(2);
+            assertThat(instance.recovered()).containsExactly(1, 2);
+        }
+    }
+
+    @Test
+    void quorumMember_comparesAndSets() throws IOException {
+        try (MemberStore member = new JdbcMemberStoreProvider()
+                .open(server.newDatabaseUrl(), getClass().getClassLoader())) {
+            member.prepare();
+            assertThat(member.replace(1, null, new byte[] {1})).isTrue();
+            assertThat(member.replace(1, null, new byte[] {2})).isFalse();
+            assertThat(member.replace(1, new byte[] {1}, new byte[] {3})).isTrue();
+            assertThat(member.read(1)).containsExactly(3);
+        }
+    }
+}
