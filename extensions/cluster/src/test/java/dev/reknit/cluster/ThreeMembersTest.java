@@ -18,6 +18,7 @@ import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.Stores;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -315,6 +316,21 @@ class ThreeMembersTest {
         });
         locked(1, () -> tokens.add(Lease.token()));
         assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+    }
+
+    @Test
+    void minHold_outlastsTheRelease() throws Exception {
+        List<LeaseStore> stores = new ArrayList<>();
+        for (TestMember each : MEMBERS) {
+            stores.add(each.environment()
+                    .call(() -> new ClusterLeaseStoreProvider().openWithStore("default", Map.of(), null)));
+        }
+        for (Duration hold : List.of(Duration.ofNanos(1), Duration.ofHours(1))) {
+            long token = stores.get(0).take("lock hourly").token();
+            assertThat(stores.get(0).renew("lock hourly", token, hold)).isTrue();
+            stores.get(0).release("lock hourly", token, hold);
+        }
+        assertThat(stores.get(1).take("lock hourly").token()).isZero();
     }
 
     private static void locked(int member, Runnable job) {

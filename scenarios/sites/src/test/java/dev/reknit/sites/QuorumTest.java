@@ -63,6 +63,19 @@ class QuorumTest {
     }
 
     @Test
+    void minHold_outlastsTheRelease() throws Exception {
+        try (Quorum quorum = Quorum.create(members())) {
+            LeaseStore leases = quorum.leases(Duration.ofSeconds(1));
+            for (String name : List.of("lock job", "lock job[key=1]")) {
+                long token = leases.take(name).token();
+                assertThat(leases.renew(name, token, Duration.ofHours(1))).isTrue();
+                leases.release(name, token, Duration.ofHours(1));
+                assertThat(leases.take(name).token()).isZero();
+            }
+        }
+    }
+
+    @Test
     void keyedLocksInOneRegister_areIndependent_andExpire() throws Exception {
         String one = "lock a[key=Aa]";
         String sameHash = "lock a[key=BB]";
