@@ -1,79 +1,94 @@
+# The label job names the application. Each rate's window is shorter than the rule's "for", so a burst does not fire.
 groups:
   - name: reknit
     rules:
+      # The state alone would mislead: a breaker is half-open during each trial, and stays open without calls.
       - alert: ReknitBreakerOpen
-        expr: max by (method) (ft_circuitbreaker_state_current{state=~"open|forcedOpen"}) == 1
+        expr: >
+          sum by (job, instance, method) (rate(ft_circuitbreaker_calls_total{circuitBreakerResult=~"circuitBreakerOpen|failure"}[3m]))
+          / sum by (job, instance, method) (rate(ft_circuitbreaker_calls_total[3m])) > 0.5
+          and on (job, instance, method) (
+            rate(ft_circuitbreaker_calls_total{circuitBreakerResult="circuitBreakerOpen"}[3m]) > 0
+            or ft_circuitbreaker_state_current{state=~"open|halfOpen"} == 1
+          )
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "Calls of {{ $labels.method }} have been rejected for 5 minutes"
+          summary: "{{ $labels.job }}: most calls of {{ $labels.method }} on {{ $labels.instance }} are rejected or fail"
       - alert: ReknitManyRetries
         expr: >
-          sum by (method) (rate(ft_retry_retries_total[10m]))
-          / sum by (method) (rate(ft_invocations_total[10m])) > 0.2
+          sum by (job, method) (rate(ft_retry_retries_total[5m]))
+          / sum by (job, method) (rate(ft_invocations_total[5m])) > 0.2
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "More than a fifth of the calls of {{ $labels.method }} are retried"
+          summary: "{{ $labels.job }}: {{ $labels.method }} needs more than one retry per five calls"
       - alert: ReknitNoInstanceInUse
-        expr: sum by (method) (ft_redundant_instances{state="inUse"}) == 0
-        for: 1m
+        expr: >
+          ft_redundant_instances{state="inUse"} == 0
+          and on (job, instance, method) (ft_redundant_instances{state="ejected"} > 0 or rate(ft_redundant_faults_total[3m]) > 0)
+        for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "All instances behind {{ $labels.method }} are ejected"
+          summary: "{{ $labels.job }}: all members of the pool {{ $labels.method }} on {{ $labels.instance }} keep failing"
       - alert: ReknitStoreEnded
-        expr: max by (store) (ft_store_ended) == 1
+        expr: ft_store_ended == 1
         labels: { severity: critical }
         annotations:
-          summary: "The store {{ $labels.store }} could not be written: durable objects are not saved until the program is restarted"
+          summary: "{{ $labels.job }}: the store {{ $labels.store }} on {{ $labels.instance }} has failed, and saves nothing until a restart"
       - alert: ReknitCheckpointsFail
         expr: increase(ft_store_checkpoints_total{result="failed"}[15m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "Checkpoints in the store {{ $labels.store }} cannot be written"
+          summary: "{{ $labels.job }}: a checkpoint of the store {{ $labels.store }} on {{ $labels.instance }} has failed"
+      # Leadership is claimed by a call, so it may be vacant between calls.
       - alert: ReknitNoLeader
-        expr: max by (method) (ft_leader_current) == 0
+        expr: >
+          max by (job, method) (ft_leader_current) == 0
+          and on (job, method) rate(ft_invocations_total[10m]) > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "No program leads for {{ $labels.method }}"
+          summary: "{{ $labels.job }}: {{ $labels.method }} is called, but has no leader"
       - alert: ReknitBackupsFail
-        expr: increase(ft_backup_runs_total{result="failed"}[1h]) > 0
+        expr: >
+          increase(ft_backup_runs_total{result="failed"}[1h]) > 0
+          and on (job, instance, store) ft_backup_age > 3600
         labels: { severity: warning }
         annotations:
-          summary: "Backups of the store {{ $labels.store }} cannot be written"
+          summary: "{{ $labels.job }}: backups of the store {{ $labels.store }} on {{ $labels.instance }} fail"
       - alert: ReknitBackupIsOld
         expr: ft_backup_age > 26 * 3600
         labels: { severity: warning }
         annotations:
-          summary: "The store {{ $labels.store }} has had no backup for more than a day"
+          summary: "{{ $labels.job }}: the store {{ $labels.store }} on {{ $labels.instance }} has had no backup for more than a day"
       - alert: ReknitNoQuorum
         expr: ft_cluster_quorum == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} reaches no majority of {{ $labels.store }}, and refuses calls"
+          summary: "{{ $labels.job }}: {{ $labels.instance }} reaches no majority of {{ $labels.store }}, and rejects calls"
       - alert: ReknitMemberUnreachable
-        expr: max by (store) (ft_cluster_members{state="unreachable"}) > 0
+        expr: max by (job, store) (ft_cluster_members{state="unreachable"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A member of {{ $labels.store }} does not answer"
+          summary: "{{ $labels.job }}: a member of the cluster {{ $labels.store }} is unreachable"
       - alert: ReknitReplicaStopped
         expr: ft_cluster_stopped > 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Objects of {{ $labels.store }} do not go on at {{ $labels.instance }}"
+          summary: "{{ $labels.job }}: replicas of {{ $labels.store }} have stopped on {{ $labels.instance }}"
       - alert: ReknitShippingLags
         expr: ft_store_ship_lag_seconds > 60
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The other place lacks more than a minute of the store {{ $labels.store }}"
+          summary: "{{ $labels.job }}: the standby site of the store {{ $labels.store }} on {{ $labels.instance }} lags by more than a minute"
       - alert: ReknitQuorumMemberDown
-        expr: min by (member) (ft_quorum_member_up) == 0
+        expr: min by (job, member) (ft_quorum_member_up) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.member }} does not count in its quorum"
+          summary: "{{ $labels.job }}: the quorum member {{ $labels.member }} is unavailable"

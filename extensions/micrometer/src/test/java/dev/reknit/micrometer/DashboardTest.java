@@ -96,6 +96,7 @@ class DashboardTest {
         MeterSet pool = new MeterSet(metrics, "com.acme.Shop.mirrors");
         pool.gauge(Catalogue.INSTANCES, () -> 3, "inUse");
         pool.gauge(Catalogue.INSTANCES, () -> 0, "ejected");
+        pool.counter(Catalogue.FAULTS, "threw");
         metrics.show(pool);
         StoreMeters store = new StoreMeters(metrics, "default", () -> 0, () -> 1, () -> 2);
         store.written(1_000);
