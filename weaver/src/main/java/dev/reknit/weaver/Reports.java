@@ -11,6 +11,7 @@ import dev.reknit.weaver.report.StateField;
 import dev.reknit.weaver.select.Applied;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.select.Configured;
+import dev.reknit.weaver.select.InterfaceMethods;
 import dev.reknit.weaver.select.MethodPlan;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingDecisions;
@@ -39,13 +40,7 @@ final class Reports {
         for (ClassPlan.FieldPlan each : plan.fields()) {
             guards.add(new Guarded(each.field().name(), List.of(policy(each.applied(), Map.of()))));
         }
-        for (MethodPlan each : plan.methods()) {
-            List<PolicyInPlan> policies = new ArrayList<>();
-            for (Applied applied : each.applied()) {
-                policies.add(policy(applied, configured.values(plan.type(), each.method(), applied, index)));
-            }
-            guards.add(new Guarded(each.method().display(), policies));
-        }
+        guards.addAll(guarded(plan.methods(), plan, configured, index));
         List<Problem> problems = new ArrayList<>(plan.problems());
         TrackingDecisions.Failure failure =
                 ownership == null ? null : ownership.failure(plan.type().name());
@@ -58,7 +53,21 @@ final class Reports {
                 problems,
                 plan.rules(),
                 state(plan, ownership, nest, index),
-                DurableReport.of(plan, index));
+                DurableReport.of(plan, index),
+                guarded(InterfaceMethods.of(plan.type(), index), plan, configured, index));
+    }
+
+    private static List<Guarded> guarded(
+            List<MethodPlan> methods, ClassPlan plan, Configured configured, ClassIndex index) {
+        List<Guarded> guards = new ArrayList<>();
+        for (MethodPlan each : methods) {
+            List<PolicyInPlan> policies = new ArrayList<>();
+            for (Applied applied : each.applied()) {
+                policies.add(policy(applied, configured.values(plan.type(), each.method(), applied, index)));
+            }
+            guards.add(new Guarded(each.method().display(), policies));
+        }
+        return guards;
     }
 
     private static List<StateField> state(

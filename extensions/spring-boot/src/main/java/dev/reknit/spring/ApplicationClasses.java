@@ -87,8 +87,9 @@ final class ApplicationClasses {
                 if (each.getContentAsString(StandardCharsets.ISO_8859_1).contains("Ldev/reknit/")) {
                     String name =
                             readers.getMetadataReader(each).getClassMetadata().getClassName();
-                    if (ClassUtils.isPresent(name, context.getClassLoader())) {
-                        found.add(ClassUtils.resolveClassName(name, context.getClassLoader()));
+                    if (ClassUtils.isPresent(name, context.getBeanFactory().getBeanClassLoader())) {
+                        found.add(ClassUtils.resolveClassName(
+                                name, context.getBeanFactory().getBeanClassLoader()));
                     }
                 }
             }

@@ -33,7 +33,7 @@ final class ConfiguredNames {
     ConfiguredNames(List<Setting> settings, ConfigurableApplicationContext context) {
         this.settings = settings;
         classes = new ApplicationClasses(context);
-        loader = context.getClassLoader();
+        loader = context.getBeanFactory().getBeanClassLoader();
     }
 
     /**

@@ -19,6 +19,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 import org.springframework.core.SmartClassLoader;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
 
 /**
  * Ties retries, stores and locks to a context. On close, retries stop first; then Spring destroys the beans; then
@@ -27,6 +28,9 @@ import org.springframework.core.annotation.MergedAnnotations;
  * <p>Applications in one JVM share their stores, and the last one closes them. A test context has its own.
  */
 final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<ContextClosedEvent>, Ordered {
+    static final boolean HAS_JDBC =
+            ClassUtils.isPresent("dev.reknit.jdbc.DataSources", ContextLifecycle.class.getClassLoader());
+
     private static final String SHUTDOWN = "reknitShutdown";
     private static final List<ContextLifecycle> OPEN = new CopyOnWriteArrayList<>();
 
@@ -63,6 +67,9 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
     /** Makes this context's stores and locks the current ones. */
     void activate() {
         TestStores.activate(test);
+        if (HAS_JDBC) {
+            ContextDataSources.resolveIn(beans);
+        }
     }
 
     /** Keeps the order where a data source closes early, together with a bean that it depends on. */
@@ -74,6 +81,12 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
                 .isPresent(Checkpointed.class)) {
             beans.registerDependentBean(SHUTDOWN, name);
         }
+        return postProcessAfterInitialization(bean, name);
+    }
+
+    /** Also sees the products of factory beans. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
         if (beans.containsBeanDefinition(name)
                 && beans.getMergedBeanDefinition(name).isSingleton()) {
             host.manage(bean);
@@ -105,11 +118,14 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
             boolean last = isLast();
             OPEN.remove(this);
             host.closed();
+            if (last && HAS_JDBC) {
+                ContextDataSources.resolveIn(null);
+            }
             if (last && test != null) {
                 test.close();
             }
         }
-        ClassLoader loader = context.getClassLoader();
+        ClassLoader loader = beans.getBeanClassLoader(); // The context would return that of the closing thread.
         // DevTools loads the application with a SmartClassLoader, and replaces that on each restart.
         if (OPEN.isEmpty()
                 && ownsStores

@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.circuitbreaker.CircuitBreakers;
 import dev.reknit.runtime.metrics.Catalogue;
 import dev.reknit.runtime.metrics.MeterType;
+import dev.reknit.runtime.store.Stores;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +38,19 @@ record HealthReport(boolean down, Map<String, Object> details) {
         List<String> ended = stores(Catalogue.STORE_ENDED, value -> value > 0);
         List<String> cutOff = stores(Catalogue.CLUSTER_QUORUM, value -> value == 0);
         List<String> stopped = stores(Catalogue.CLUSTER_STOPPED, value -> value > 0);
-        boolean down = !ended.isEmpty()
+        List<String> unavailable = Stores.of(Environment.system()).open().entrySet().stream()
+                .filter(each -> each.getValue().outage() != null)
+                .map(each -> Disclosure.store(each.getKey()))
+                .distinct()
+                .toList();
+        boolean down = !unavailable.isEmpty()
+                || !ended.isEmpty()
                 || !cutOff.isEmpty()
                 || !stopped.isEmpty()
                 || all.stream().anyMatch(each -> takesDown(each, needed));
         details.put("openBreakers", open);
         details.put("endedStores", ended);
+        details.put("unavailableStores", unavailable);
         details.put("storesWithoutQuorum", cutOff);
         details.put("stoppedReplicas", stopped);
         return new HealthReport(down, details);

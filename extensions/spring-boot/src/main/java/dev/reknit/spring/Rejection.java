@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.server.ResponseStatusException;
 
-/** The HTTP response for a call that a policy did not admit. It reveals neither the method nor its key. */
+/** The HTTP response for a call that a policy did not admit.  */
 final class Rejection extends ResponseStatusException {
     private static final long serialVersionUID = 1;
 

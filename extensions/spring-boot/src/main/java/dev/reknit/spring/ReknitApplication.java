@@ -14,6 +14,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -68,7 +69,9 @@ public final class ReknitApplication
         List<Setting> checked = checked();
         takeOver(checked);
         // A test slice has only some of the beans, and perhaps no data source.
-        if (context.containsBeanDefinition(WeavingCheck.BEAN)) {
+        if (context.containsBeanDefinition(WeavingCheck.BEAN)
+                && context.getEnvironment()
+                        .getProperty(EnableAutoConfiguration.ENABLED_OVERRIDE_PROPERTY, Boolean.class, true)) {
             ConfiguredNames names = new ConfiguredNames(checked, context);
             names.startStores();
             names.reportUnusedConfigurations();
@@ -83,13 +86,18 @@ public final class ReknitApplication
 
     private List<Setting> read() {
         List<Setting> read = SpringSettings.read(context);
-        return testStores == null ? read : testStores.withLocks(read, context.getClassLoader());
+        return testStores == null
+                ? read
+                : testStores.withLocks(read, context.getBeanFactory().getBeanClassLoader());
     }
 
     private void takeOver(List<Setting> next) {
         synchronized (ALIVE) {
-            Environment.system().configuration().supply(next, context.getClassLoader(), RuntimeKeys::canonical);
-            tests.forEach(each -> each.configuration().supply(next, context.getClassLoader(), RuntimeKeys::canonical));
+            Environment.system()
+                    .configuration()
+                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical);
+            tests.forEach(each -> each.configuration()
+                    .supply(next, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical));
             if (lifecycle != null) {
                 lifecycle.activate();
             }

@@ -7,6 +7,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -26,6 +27,15 @@ public class ReknitAutoConfiguration {
     @ConditionalOnMissingBean(name = ReknitApplication.BEAN, search = SearchStrategy.CURRENT)
     static ReknitApplication reknitApplication(ConfigurableApplicationContext context) {
         return new ReknitApplication(context);
+    }
+
+    @Bean
+    @ConditionalOnProperty("reknit.jdbc.atomic")
+    static AtomicWrapping reknitAtomicWrapping(ConfigurableListableBeanFactory beans) {
+        if (!ContextLifecycle.HAS_JDBC) {
+            throw new IllegalStateException("reknit.jdbc.atomic = true needs the dependency dev.reknit:reknit-jdbc");
+        }
+        return new AtomicWrapping(beans);
     }
 
     @Bean(WeavingCheck.BEAN)

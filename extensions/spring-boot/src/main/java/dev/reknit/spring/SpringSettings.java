@@ -54,7 +54,7 @@ final class SpringSettings {
 
     private SpringSettings(ConfigurableApplicationContext context) {
         environment = context.getEnvironment();
-        keys = new RuntimeKeys(context.getClassLoader(), new ApplicationClasses(context));
+        keys = new RuntimeKeys(context.getBeanFactory().getBeanClassLoader(), new ApplicationClasses(context));
         binder = new Binder(
                 ConfigurationPropertySources.get(environment),
                 value -> environment.resolveRequiredPlaceholders(

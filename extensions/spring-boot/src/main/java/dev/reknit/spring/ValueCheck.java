@@ -30,7 +30,9 @@ final class ValueCheck {
             return;
         }
         ValueCheck check = new ValueCheck();
-        check.with.configuration().supply(settings, context.getClassLoader(), RuntimeKeys::canonical);
+        check.with
+                .configuration()
+                .supply(settings, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical);
         Optional<Setting> deprecated =
                 settings.stream().filter(ValueCheck::isDeprecated).findFirst();
         deprecated.ifPresent(

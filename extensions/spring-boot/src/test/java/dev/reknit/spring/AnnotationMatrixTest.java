@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.reknit.Bulkhead;
 import dev.reknit.CircuitBreaker;
@@ -23,6 +24,7 @@ import jakarta.validation.constraints.Min;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -33,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.support.AopUtils;
@@ -274,6 +277,21 @@ class AnnotationMatrixTest {
                 .isEqualTo("hedged");
         assertThat(attempts).hasSize(2).doesNotHaveDuplicates();
         assertThat(Rows.take(jdbc)).isEqualTo(has(method, "transactional") ? 1 : 2);
+    }
+
+    @Test
+    void fullBulkhead_queuesAsyncCallsOnTheirExecutor() {
+        enable("Bulkhead");
+        Service service = context.getBean(Service.class);
+        List<CompletableFuture<String>> queued = new ArrayList<>();
+        service.asyncTransactionalSecured(key, () -> {
+                    queued.add(service.asyncTransactionalSecured(key, TENANT::get));
+                    await().pollInSameThread()
+                            .until(() -> Reknit.view().bulkheads().get(0).waiting() == 1);
+                    return "first";
+                })
+                .join();
+        assertThat(queued.get(0).join()).isEqualTo("ann");
     }
 
     private void assertChecked(String method) {

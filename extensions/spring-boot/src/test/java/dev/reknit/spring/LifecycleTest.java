@@ -39,6 +39,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.util.ClassUtils;
 
 @org.junit.jupiter.api.Timeout(120)
 class LifecycleTest {
@@ -214,10 +215,12 @@ class LifecycleTest {
             Runnable bean = (Runnable)
                     loader.loadClass(Reloaded.class.getName()).getConstructor().newInstance();
             reachable.add(bean);
-            application.withClassLoader(loader).run(context -> {
+            ClassLoader before = ClassUtils.overrideThreadContextClassLoader(loader);
+            try (var context = new AnnotationConfigApplicationContext(ReknitAutoConfiguration.class)) {
+                Thread.currentThread().setContextClassLoader(before); // DevTools closes it on another thread.
                 assertThatThrownBy(bean::run).isInstanceOf(IllegalStateException.class);
                 assertThat(HealthReport.of(List.of()).details()).asString().contains("Reloaded");
-            });
+            }
             assertThat(HealthReport.of(List.of()).details() + " "
                             + Reknit.metrics().meters())
                     .doesNotContain("Reloaded");

@@ -26,11 +26,14 @@ import org.springframework.core.task.TaskExecutor;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransaction;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import reactor.core.publisher.Mono;
 
 class TransactionsTest {
     private final List<String> seen = new ArrayList<>();
@@ -64,6 +67,11 @@ class TransactionsTest {
         @Transactional(noRollbackFor = EOFException.class)
         public String book(Callable<String> work) throws Exception {
             return work.call();
+        }
+
+        @Transactional(transactionManager = "reactive", rollbackFor = Exception.class)
+        Mono<String> bookReactively(Callable<String> work) {
+            return Mono.fromCallable(work);
         }
 
         @Async
@@ -139,6 +147,35 @@ class TransactionsTest {
             context.getBean(Bookings.class).book(this::failsTwice);
 
             assertThat(seen).containsExactly("begin", "attempt", "attempt", "attempt", "commit");
+        }
+    }
+
+    @Test
+    void publisher_hasATransactionForEachAttempt() {
+        ReactiveTransactionManager manager = new ReactiveTransactionManager() {
+            @Override
+            public Mono<ReactiveTransaction> getReactiveTransaction(TransactionDefinition definition) {
+                return Mono.just(new ReactiveTransaction() {});
+            }
+
+            @Override
+            public Mono<Void> commit(ReactiveTransaction transaction) {
+                return Mono.fromRunnable(() -> seen.add("commit"));
+            }
+
+            @Override
+            public Mono<Void> rollback(ReactiveTransaction transaction) {
+                return Mono.fromRunnable(() -> seen.add("rollback"));
+            }
+        };
+        try (var context = context(OfClasses.class, "per-attempt")) {
+            context.registerBean("reactive", ReactiveTransactionManager.class, () -> manager);
+            context.refresh();
+            assertThat(context.getBean(BookingService.class)
+                            .bookReactively(this::failsTwice)
+                            .block())
+                    .isEqualTo("booked");
+            assertThat(String.join(" ", seen)).isEqualTo("attempt rollback attempt rollback attempt commit");
         }
     }
 

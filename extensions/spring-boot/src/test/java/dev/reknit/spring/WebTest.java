@@ -196,6 +196,9 @@ class WebTest {
         context = new SpringApplicationBuilder(application)
                 .properties(settings)
                 .properties(
+                        // Spring Security is present only for methods.
+                        "spring.autoconfigure.exclude[0]=org.springframework.boot.autoconfigure.security.servlet.SecurityAutoConfiguration",
+                        "spring.autoconfigure.exclude[1]=org.springframework.boot.actuate.autoconfigure.security.servlet.ManagementWebSecurityAutoConfiguration",
                         "server.port=0",
                         "server.address=127.0.0.1",
                         "server.shutdown=immediate",

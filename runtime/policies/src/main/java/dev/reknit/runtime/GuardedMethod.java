@@ -167,7 +167,8 @@ public final class GuardedMethod implements Guarded {
         return deferred == null && returnsLater() ? new GuardedMethod(lookup, method, null, true) : this;
     }
 
-    private boolean returnsLater() {
+    /** Returns whether callers receive a future or publisher, even if the attempts are guarded as blocking. */
+    public boolean returnsLater() {
         Class<?> result = method.getReturnType();
         return deferred != null
                 || result == CompletionStage.class

@@ -25,6 +25,7 @@ public final class ClassModelReader extends ClassVisitor {
     private final List<MethodModel> methods = new ArrayList<>();
     private final List<String> attributes = new ArrayList<>();
     private final List<String> permitted = new ArrayList<>();
+    private final List<InjectedFields.Parameter> configured = new ArrayList<>(0);
     private int version;
     private int access;
     private int nestedAccess = -1;
@@ -90,6 +91,17 @@ public final class ClassModelReader extends ClassVisitor {
 
     private static ClassModel read(byte[] classFile, int flags) {
         ClassModelReader reader = new ClassModelReader();
+        ClassModel type = parse(classFile, flags, reader);
+        if (InjectedFields.concern(type)) {
+            ClassModel code = (flags & ClassReader.SKIP_CODE) == 0
+                    ? type
+                    : parse(classFile, ClassReader.SKIP_DEBUG, new ClassModelReader());
+            InjectedFields.mark(type, code, reader.configured);
+        }
+        return type;
+    }
+
+    private static ClassModel parse(byte[] classFile, int flags, ClassModelReader reader) {
         try {
             OpenedClassReader.of(classFile).accept(reader, flags);
         } catch (RuntimeException | Error unreadable) { // whatever ASM stumbles over
@@ -221,6 +233,9 @@ public final class ClassModelReader extends ClassVisitor {
             @Override
             public @Nullable AnnotationVisitor visitParameterAnnotation(
                     int parameter, String descriptor, boolean visible) {
+                if (descriptor.equals(InjectedFields.VALUE)) {
+                    configured.add(new InjectedFields.Parameter(methods.get(methods.size() - 1), parameter));
+                }
                 if (descriptor.equals(Marks.KEY)) {
                     keys.add(parameter);
                 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param rules the places of the rules that selected a method
  * @param state the fields of its objects that checkpointed calls restore, and how; empty if none do
  * @param durable how its objects outlive the process; null if they do not
+ * @param declared the abstract methods of an interface, whose policies apply to its implementations
  */
 public record ClassReport(
         String className,
@@ -25,7 +26,19 @@ public record ClassReport(
         List<Problem> problems,
         Set<String> rules,
         List<StateField> state,
-        @Nullable DurableObjects durable) {
+        @Nullable DurableObjects durable,
+        List<Guarded> declared) {
+    /** Creates the report of a class without abstract guarded methods. */
+    public ClassReport(
+            String className,
+            List<Guarded> guards,
+            List<Problem> problems,
+            Set<String> rules,
+            List<StateField> state,
+            @Nullable DurableObjects durable) {
+        this(className, guards, problems, rules, state, durable, List.of());
+    }
+
     /** A report of a class that no rule is about. */
     public ClassReport(String className, List<Guarded> guards, List<Problem> problems) {
         this(className, guards, problems, Set.of(), List.of(), null);
@@ -33,20 +46,21 @@ public record ClassReport(
 
     /** The same, but for what was wrong. */
     public ClassReport withProblems(List<Problem> others) {
-        return new ClassReport(className, guards, others, rules, state, durable);
+        return new ClassReport(className, guards, others, rules, state, durable, declared);
     }
 
     /** Keeps copies. */
     public ClassReport {
         rules = Set.copyOf(rules);
         guards = List.copyOf(guards);
+        declared = List.copyOf(declared);
         problems = List.copyOf(new LinkedHashSet<>(problems));
         state = List.copyOf(state);
     }
 
     /** Whether there is nothing to tell. */
     boolean isEmpty() {
-        return guards.isEmpty() && problems.isEmpty() && state.isEmpty() && durable == null;
+        return guards.isEmpty() && declared.isEmpty() && problems.isEmpty() && state.isEmpty() && durable == null;
     }
 
     /**

@@ -38,6 +38,10 @@ final class JsonReport {
             object.put("durable", of(report.durable()));
         }
         object.put("guarded", report.guards().stream().map(JsonReport::of).toList());
+        if (!report.declared().isEmpty()) {
+            object.put(
+                    "abstract", report.declared().stream().map(JsonReport::of).toList());
+        }
         if (!report.state().isEmpty()) {
             object.put("state", report.state().stream().map(JsonReport::of).toList());
         }

@@ -20,7 +20,10 @@ final class TextReport {
 
     TextReport(WeaveReport report) {
         report.classes().stream()
-                .filter(each -> !each.guards().isEmpty() || !each.state().isEmpty() || each.durable() != null)
+                .filter(each -> !each.guards().isEmpty()
+                        || !each.declared().isEmpty()
+                        || !each.state().isEmpty()
+                        || each.durable() != null)
                 .forEach(this::plans);
         problems("Refused", report, Severity.ERROR);
         problems("Warnings", report, Severity.WARNING);
@@ -37,11 +40,15 @@ final class TextReport {
                 .max()
                 .orElse(0);
         for (Guarded each : report.guards()) {
-            String plan = each.plan().stream().map(TextReport::policy).collect(Collectors.joining(" > "));
-            line("  " + each.member() + " ".repeat(width - each.member().length()) + "  " + plan);
+            line("  " + each.member() + " ".repeat(width - each.member().length()) + "  " + plan(each));
         }
+        report.declared().forEach(each -> line("  abstract: " + each.member() + "  " + plan(each)));
         state(report.state());
         line("");
+    }
+
+    private static String plan(Guarded member) {
+        return member.plan().stream().map(TextReport::policy).collect(Collectors.joining(" > "));
     }
 
     private void durable(DurableObjects objects) {

@@ -34,12 +34,16 @@ final class Origins {
     @Nullable
     Applied find(PolicyAnnotation guard, MethodModel method) {
         boolean forOthers = guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && method.has(Opcodes.ACC_ABSTRACT);
-        return forOthers
-                ? null
-                : declarations
-                        .find(method, guard.descriptor())
-                        .map(each -> applied(guard, each, each.on() == method))
-                        .orElse(null);
+        return forOthers ? null : findDeclared(guard, method);
+    }
+
+    /** As {@link #find}, also for an abstract method. */
+    @Nullable
+    Applied findDeclared(PolicyAnnotation guard, MethodModel method) {
+        return declarations
+                .find(method, guard.descriptor())
+                .map(each -> applied(guard, each, each.on() == method))
+                .orElse(null);
     }
 
     /** Finds a qualifier, which a class also passes to its private and static methods; null if there is none. */

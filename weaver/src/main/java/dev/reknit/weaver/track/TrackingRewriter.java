@@ -3,6 +3,7 @@ package dev.reknit.weaver.track;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.rewrite.ClassRewriter;
@@ -211,6 +212,14 @@ public final class TrackingRewriter extends ClassVisitor {
         if (field != null) {
             field.visitEnd();
         }
+    }
+
+    @Override
+    public @Nullable FieldVisitor visitField(
+            int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
+        FieldVisitor field = super.visitField(access, name, descriptor, signature, value);
+        InjectedFields.annotate(type, name, field);
+        return field;
     }
 
     /** Class files of Java 5 have no frames. */

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.report.ClassReport.Guarded;
 import dev.reknit.weaver.report.ClassReport.PolicyInPlan;
 import dev.reknit.weaver.report.StateField.Handling;
@@ -44,6 +46,23 @@ class WeaveReportTest {
                 source.equals("class") ? "com.acme.Quotes" : null,
                 source.equals("rule") ? "reknit.rules:4" : null,
                 ORIGINS);
+    }
+
+    @dev.reknit.Timeout(300)
+    interface Client {
+        @dev.reknit.Retry
+        String fetch();
+    }
+
+    @Test
+    void annotatedInterface_isListedButNotCounted() {
+        ClassIndex index = ClassIndex.of(getClass().getClassLoader());
+        WeaveReport report = new WeaveReport();
+        report.add(Weaver.standard()
+                .weave(index.read(Type.getInternalName(Client.class)), index)
+                .report());
+        assertThat(report.text()).contains("abstract: fetch()  Retry > Timeout(value=300)", "Guarded: 0 methods");
+        assertThat(report.json()).contains("\"abstract\"");
     }
 
     /** The example of the document. */

@@ -141,7 +141,7 @@ final class FinalFields {
         try {
             field.setAccessible(true);
             Object now = field.get(there);
-            if (now != null && !Serializers.isInline(now)) {
+            if (now != null && (!Serializers.isInline(now) || SaveableSerializer.isInjected(now))) {
                 return false; // Such as another durable object, which reading would construct.
             }
             Object then = in.boxed(letter);

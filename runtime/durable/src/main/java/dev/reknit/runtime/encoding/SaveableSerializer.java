@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.state.CommitListener;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Tracked;
@@ -48,6 +49,11 @@ final class SaveableSerializer extends Serializer {
     /** Whether an object has a state of its own. */
     static boolean isOwner(Object object) {
         return listener(object) instanceof StateOwner owner && owner.isOf(object);
+    }
+
+    /** Returns whether a final field of a durable object holds a container's bean, which is not part of its state. */
+    static boolean isInjected(@Nullable Object value) {
+        return Host.isComponent(value) && value != null && !isOwner(value);
     }
 
     /** Who listens to changes of an object; null if nobody does. */

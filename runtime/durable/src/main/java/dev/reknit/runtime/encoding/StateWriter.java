@@ -89,7 +89,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
 
     public void putReference(@Nullable Object value) {
         references++;
-        if (value == null) {
+        if (value == null || (given && SaveableSerializer.isInjected(value))) {
             putByte((byte) Tag.NULL);
         } else if (value instanceof String text) {
             putText(text);

@@ -40,7 +40,7 @@ final class BulkheadLayer implements Layer {
     public @Nullable CompletionStage<?> before() {
         waitsSinceNanos = now();
         int cell = permits.take();
-        if (cell == StripedPermits.NONE && run.method().asynchronous()) {
+        if (cell == StripedPermits.NONE && policy.queues()) {
             queued = policy.queue(permits);
             return queued;
         }

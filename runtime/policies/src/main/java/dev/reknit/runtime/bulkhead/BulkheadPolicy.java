@@ -6,6 +6,7 @@ import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Detour;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guarded;
+import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
@@ -89,10 +90,15 @@ final class BulkheadPolicy implements Policy {
         if (cell != StripedPermits.NONE) {
             return permits.ticket(cell);
         }
-        if (method.asynchronous()) {
+        if (queues()) {
             throw Detour.TAKEN;
         }
         return permits.ticket(park(permits));
+    }
+
+    /** Returns whether calls wait in the queue. That includes an executor's blocking calls for a future. */
+    boolean queues() {
+        return method instanceof GuardedMethod woven ? woven.returnsLater() : method.asynchronous();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.reknit.runtime.internal;
 
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class Host {
     private static final List<Host> OPEN = new CopyOnWriteArrayList<>();
     private static final Map<Component, Host> OWNERS = new ConcurrentHashMap<>();
+
+    /** The class names of components, which spare other objects the allocation of a key. */
+    private static final Set<String> TYPES = ConcurrentHashMap.newKeySet();
+
     private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
     private static final Set<Runnable> LISTENERS = ConcurrentHashMap.newKeySet();
     private static volatile Object generation = new Object();
@@ -37,7 +42,21 @@ public final class Host {
         for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
             OWNERS.remove(each);
         }
+        if (!component.getClass().getName().startsWith("java.")) {
+            TYPES.add(component.getClass().getName());
+        }
         OWNERS.put(new Component(component, COLLECTED), this);
+    }
+
+    /** Returns whether an object is a container's singleton or proxy. Objects of the JDK's classes count as data. */
+    public static boolean isComponent(@Nullable Object object) {
+        if (object == null || OWNERS.isEmpty()) {
+            return false;
+        }
+        Class<?> type = object.getClass();
+        return object instanceof Proxy
+                || type.getName().contains("$$SpringCGLIB$$")
+                || (TYPES.contains(type.getName()) && OWNERS.containsKey(new Component(object, null)));
     }
 
     /** Reports that the current thread begins to close the container. */

@@ -36,7 +36,10 @@ public final class Providers<S> implements Iterator<Provider<S>> {
     public static List<String> bundled(String service) {
         return switch (service) {
             case "ContextCarrier" ->
-                List.of("dev.reknit.micrometer.SnapshotCarrier", "dev.reknit.opentelemetry.TelemetryCarrier");
+                List.of(
+                        "dev.reknit.micrometer.SnapshotCarrier",
+                        "dev.reknit.opentelemetry.TelemetryCarrier",
+                        "dev.reknit.spring.RequestContextCarrier");
             case "DeferredResult" -> List.of("dev.reknit.reactor.MonoResult", "dev.reknit.reactor.FluxResult");
             case "FolderLocator" -> List.of("dev.reknit.jdbc.JdbcFolderLocator");
             case "LeaseStoreProvider" ->

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.Host;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,6 +30,9 @@ final class Capture implements Codec.References {
 
     private int largestSize;
 
+    /** Whether the call is on a durable object, whose state excludes a container's beans. */
+    private boolean durable;
+
     /** Where the contents are whose references are being taken; null for a root. */
     private @Nullable ObjectPath place;
 
@@ -51,6 +55,8 @@ final class Capture implements Codec.References {
      * an enum constant.
      */
     void root(Object self) {
+        InstanceLock lock = self instanceof Tracked tracked ? tracked.reknit$lock() : null;
+        durable = lock != null && lock.listener() != null;
         take(self, self.getClass(), layouts.inside(self.getClass()));
     }
 
@@ -149,7 +155,7 @@ final class Capture implements Codec.References {
     }
 
     private void take(Object target, Object step, CaptureLayout layout) {
-        if (layout.isShared()) {
+        if (layout.isShared() || (durable && !(target instanceof Tracked) && Host.isComponent(target))) {
             return;
         }
         if (seen.add(target)) {

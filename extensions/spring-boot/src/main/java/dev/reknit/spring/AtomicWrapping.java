@@ -1,0 +1,51 @@
+package dev.reknit.spring;
+
+import dev.reknit.jdbc.AtomicDataSource;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+
+/** Makes the primary data source an {@link AtomicDataSource}. */
+record AtomicWrapping(ConfigurableListableBeanFactory beans)
+        implements BeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory> {
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean instanceof DataSource pool
+                        && !(bean instanceof AtomicDataSource)
+                        && primary().contains(name)
+                ? AtomicDataSource.of(pool)
+                : bean;
+    }
+
+    /** Creates it before the other beans, because the recovery of a durable one may have to ask the database. */
+    @Override
+    public void initialize(ListableBeanFactory factory) {
+        List<String> names = primary();
+        if (names.isEmpty() && beans.containsBean(TestStores.BEAN)) {
+            return; // A slice without a database.
+        }
+        if (names.size() != 1) {
+            throw new IllegalStateException("reknit.jdbc.atomic = true needs one DataSource bean, but found " + names
+                    + ". Define one, or mark one as @Primary");
+        }
+        factory.getBean(names.get(0));
+    }
+
+    private List<String> primary() {
+        List<String> candidates = Stream.of(beans.getBeanNamesForType(DataSource.class, true, false))
+                .filter(each -> beans.containsBeanDefinition(each)
+                        && beans.getMergedBeanDefinition(each) instanceof AbstractBeanDefinition definition
+                        && definition.isAutowireCandidate()
+                        && definition.isDefaultCandidate())
+                .toList();
+        List<String> primary = candidates.stream()
+                .filter(each -> beans.getMergedBeanDefinition(each).isPrimary())
+                .toList();
+        return primary.isEmpty() ? candidates : primary;
+    }
+}

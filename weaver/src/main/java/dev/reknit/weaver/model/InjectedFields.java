@@ -1,0 +1,153 @@
+package dev.reknit.weaver.model;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import net.bytebuddy.jar.asm.FieldVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the fields of a durable class into which a container injects collaborators, and treats them as {@code
+ * @Ephemeral}. A field that the class also assigns elsewhere is state, and so are the JDK's data types.
+ */
+public final class InjectedFields {
+    static final String VALUE = "Lorg/springframework/beans/factory/annotation/Value;";
+
+    private static final String EPHEMERAL = "Ldev/reknit/Ephemeral;";
+
+    /** Distinguished from a written annotation by identity. */
+    private static final AnnotationModel IMPLIED = new AnnotationModel(EPHEMERAL, Map.of());
+
+    private static final Set<String> INJECTING = Set.of(
+            "Lorg/springframework/beans/factory/annotation/Autowired;",
+            "Ljakarta/inject/Inject;",
+            "Ljakarta/annotation/Resource;",
+            "Ljakarta/persistence/PersistenceContext;");
+    private static final List<String> COMPONENTS =
+            List.of("Lorg/springframework/stereotype/", "Lorg/springframework/web/bind/annotation/RestController;");
+
+    /** Types that are never data. */
+    private static final List<String> SERVICES = List.of(
+            "Ljavax/sql/",
+            "Ljava/time/Clock;",
+            "Ljava/net/http/HttpClient;",
+            "Ljava/util/concurrent/Executor",
+            "Ljava/util/concurrent/ScheduledExecutor",
+            "Ljava/util/function/",
+            "Lorg/springframework/jdbc/",
+            "Lorg/springframework/web/",
+            "Lorg/springframework/context/",
+            "Lorg/springframework/transaction/");
+
+    private static final List<String> HOLDERS = List.of(
+            "Ljava/util/List<",
+            "Ljava/util/Set<",
+            "Ljava/util/Collection<",
+            "Ljava/util/Optional<",
+            "Ljava/util/Map<Ljava/lang/String;");
+
+    private InjectedFields() {}
+
+    record Parameter(MethodModel method, int index) {}
+
+    /** Returns whether a class may have such fields. A woven class keeps the state that it was woven with. */
+    static boolean concern(ClassModel type) {
+        return type.annotation("Ldev/reknit/Checkpointed;").isPresent() && !type.isWoven();
+    }
+
+    /**
+     * Adds the annotation to a model that is being read.
+     *
+     * @param code the same class with its method bodies
+     * @param configured the parameters with {@code @Value}, which receive data
+     */
+    static void mark(ClassModel type, ClassModel code, List<Parameter> configured) {
+        Set<String> data = new HashSet<>();
+        for (Parameter each : configured) {
+            if (each.index() < each.method().parameters().length) {
+                data.add(each.method().parameters()[each.index()].getDescriptor());
+            }
+        }
+        for (FieldModel each : type.fields()) {
+            if (isInjected(each, code) && !data.contains(each.descriptor())) {
+                each.annotations().add(IMPLIED);
+            }
+        }
+    }
+
+    private static boolean isInjected(FieldModel field, ClassModel type) {
+        if ((field.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC)) != 0
+                || hasAny(field.annotations(), List.of(Marks.PACKAGE))
+                || !mayBeBean(field)) {
+            return false;
+        }
+        boolean injected = hasAny(field.annotations(), INJECTING);
+        for (MethodModel method : type.methods()) {
+            for (MethodModel.FieldWrite write : method.writes()) {
+                if (write.field().equals(field.name())) {
+                    if (!write.isGiven() || !injects(method, field, type)) {
+                        return false;
+                    }
+                    injected = true;
+                }
+            }
+        }
+        return injected;
+    }
+
+    private static boolean injects(MethodModel method, FieldModel field, ClassModel type) {
+        if (!method.name().equals("<init>")) {
+            return hasAny(method.annotations(), INJECTING);
+        }
+        int constructors = 0;
+        for (MethodModel each : type.methods()) {
+            constructors += each.name().equals("<init>") ? 1 : 0;
+        }
+        // The application may pass data to the constructor of a prototype.
+        boolean singleton = type.annotation("Lorg/springframework/context/annotation/Scope;")
+                .isEmpty();
+        return startsWithAny(field.descriptor(), SERVICES)
+                || (singleton
+                        && (hasAny(method.annotations(), INJECTING)
+                                || (constructors == 1 && hasAny(type.annotations(), COMPONENTS))));
+    }
+
+    private static boolean mayBeBean(FieldModel field) {
+        String type = field.descriptor();
+        String signature = field.signature();
+        for (String each : HOLDERS) {
+            if (signature != null && signature.startsWith(each)) {
+                type = signature.substring(each.length()).replace("+", "");
+            }
+        }
+        return startsWithAny(type, SERVICES) || (type.startsWith("L") && !type.startsWith("Ljava/"));
+    }
+
+    private static boolean hasAny(List<AnnotationModel> annotations, Iterable<String> prefixes) {
+        for (AnnotationModel each : annotations) {
+            if (startsWithAny(each.descriptor(), prefixes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean startsWithAny(String text, Iterable<String> prefixes) {
+        for (String each : prefixes) {
+            if (text.startsWith(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Writes the annotation to a field of the woven class, where the runtime reads it. */
+    public static void annotate(ClassModel type, String name, @Nullable FieldVisitor into) {
+        FieldModel field = type.field(name).orElse(null);
+        if (into != null && field != null && field.annotation(EPHEMERAL).orElse(null) == IMPLIED) {
+            into.visitAnnotation(EPHEMERAL, true).visitEnd();
+        }
+    }
+}
