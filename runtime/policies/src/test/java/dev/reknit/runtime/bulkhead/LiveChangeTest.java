@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
+import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.PlanContext;
@@ -29,53 +30,53 @@ class LiveChangeTest {
     void wrong() {}
 
     @Test
-    void smaller_permitsHeldAreKeptAndTheNextGoOutOfUse() throws Exception {
-        BulkheadPolicy before = active("two");
+    void smaller_permitsHeldAreKeptAndTheNextGoOutOfUse() throws Throwable {
+        Admission before = active("two");
         long first = before.enter(this, null);
         long second = before.enter(this, null);
-        BulkheadPolicy after = active("one");
-        assertThat(after.permits()).isSameAs(before.permits());
-        assertThat(after.permits().running()).isEqualTo(2);
+        Admission after = active("one");
+        assertThat(environment.states().all(Permits.class)).hasSize(1);
+        assertThat(permits().running()).isEqualTo(2);
         before.leave(first, this, null);
         assertFull(after);
         before.leave(second, this, null);
         after.leave(after.enter(this, null), this, null);
-        assertThat(after.permits().running()).isZero();
+        assertThat(permits().running()).isZero();
     }
 
     @Test
-    void larger_moreAreLetInAtOnce() throws Exception {
-        BulkheadPolicy before = active("one");
+    void larger_moreAreLetInAtOnce() throws Throwable {
+        Admission before = active("one");
         long first = before.enter(this, null);
         assertFull(before);
-        BulkheadPolicy after = active("two");
+        Admission after = active("two");
         long second = after.enter(this, null);
         assertFull(after);
         before.leave(first, this, null);
         after.leave(second, this, null);
-        assertThat(after.permits().running()).isZero();
+        assertThat(permits().running()).isZero();
     }
 
     /** Calls that began under one kind of limit end under the other. */
     @Test
-    void adaptiveAndBack_permitsComeBack() throws Exception {
-        BulkheadPolicy fixed = active("two");
+    void adaptiveAndBack_permitsComeBack() throws Throwable {
+        Admission fixed = active("two");
         long first = fixed.enter(this, null);
-        BulkheadPolicy measured = active("adaptive");
-        assertThat(measured.permits().limit()).isEqualTo(3);
+        Admission measured = active("adaptive");
+        assertThat(permits().limit()).isEqualTo(3);
         long second = measured.enter(this, null);
         fixed.leave(first, this, null);
-        BulkheadPolicy again = active("two");
+        Admission again = active("two");
         again.leave(second, this, null);
-        assertThat(again.permits().running()).isZero();
-        assertThat(again.permits().limit()).isEqualTo(2);
+        assertThat(permits().running()).isZero();
+        assertThat(permits().limit()).isEqualTo(2);
     }
 
     @Test
-    void planThatDoesNotTakeEffect_changesNothing() throws Exception {
-        BulkheadPolicy before = active("two");
+    void planThatDoesNotTakeEffect_changesNothing() throws Throwable {
+        active("two");
         policy("one");
-        assertThat(before.permits().limit()).isEqualTo(2);
+        assertThat(permits().limit()).isEqualTo(2);
     }
 
     @Test
@@ -85,14 +86,18 @@ class LiveChangeTest {
                 .hasMessage("Bulkhead.value = 0; allowed: 1 to 1000000");
     }
 
-    private void assertFull(BulkheadPolicy policy) {
+    private Permits permits() {
+        return environment.states().all(Permits.class).get(0).state();
+    }
+
+    private void assertFull(Admission policy) {
         assertThatThrownBy(() -> policy.enter(this, null)).isInstanceOf(BulkheadException.class);
     }
 
-    private BulkheadPolicy active(String annotated) throws Exception {
+    private Admission active(String annotated) throws Exception {
         BulkheadPolicy policy = policy(annotated);
         policy.activate();
-        return policy;
+        return policy.admission();
     }
 
     /** The policy of one method, by the annotation of another. */
