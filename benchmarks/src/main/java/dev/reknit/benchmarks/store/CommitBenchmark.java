@@ -28,8 +28,8 @@ import java.util.function.ObjIntConsumer;
  */
 public final class CommitBenchmark {
     private static final int SIZE = 100_000;
-    private static final int CALLS = 300_000;
-    private static final int ROUNDS = 7;
+    private static final int CALLS = 200_000;
+    private static final int ROUNDS = 5;
     private static final int FRAME_BYTES = 24;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final String[] KEYS = new String[SIZE];
@@ -120,6 +120,7 @@ public final class CommitBenchmark {
             Effects state = effects ? new Effects() : new Commands();
             state.fill();
             state.sync();
+            state.sync(); // Verifies the first record, which has the whole state.
             long from = store.durable() + 1;
             long allocated = -THREADS.getCurrentThreadAllocatedBytes();
             long nanos = -THREADS.getCurrentThreadCpuTime();

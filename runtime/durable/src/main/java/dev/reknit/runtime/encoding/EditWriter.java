@@ -32,7 +32,7 @@ final class EditWriter {
     private final InstanceLock lock;
     private final EditFinder finder;
     private final boolean forFile;
-    private final long encoding;
+    private long encoding;
     private final List<History> written = new ArrayList<>();
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
 
@@ -66,6 +66,14 @@ final class EditWriter {
     /** Returns the objects that were not written whole, each with its body if that was encoded for a comparison. */
     Map<Object, byte @Nullable []> edited() {
         return edited;
+    }
+
+    void restart() {
+        encoding = histories.nextEncoding();
+        written.clear();
+        if (!edited.isEmpty()) {
+            edited.clear();
+        }
     }
 
     void logged() {

@@ -7,17 +7,23 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one checkpoint of a graph into records: a root and all it refers to that is not saved by the {@link ObjectTable}, and what has changed of
- * what is. To be used by the thread that has the graph's lock, once. If what it has written does not become safe, the next one has to write all that is
+ * what is. To be used by the thread that has the graph's lock, once unless it is {@linkplain #restart restarted}. If what it has written does not become safe, the next one has to write all that is
  * {@linkplain #written named} once more.
  *
  * @hidden Internal; not part of the API.
  */
 public final class GraphEncoding {
+    /** The most objects that an encoding has written if it {@link #isReusable}. */
+    public static final int REUSABLE_OBJECTS = 16;
+
+    private static final int REUSABLE_BYTES = 1 << 10;
+
     private final ObjectTable table;
     private final RecordOutput output;
     private final StateWriter to;
@@ -28,6 +34,14 @@ public final class GraphEncoding {
 
     /** Null if collections are written whole or by key only. */
     private @Nullable EditWriter edits;
+
+    private @Nullable SecondLook look;
+
+    /** The object whose encoding has failed. */
+    private @Nullable Object refused;
+
+    /** Those of earlier uses, in the order of {@link #keys}. */
+    private final List<WrittenKeys> spareKeys = new ArrayList<>(0);
 
     /** Begins an encoding of what was changed since the one before. */
     public GraphEncoding(ObjectTable table, RecordSink sink) {
@@ -71,6 +85,25 @@ public final class GraphEncoding {
     private GraphEncoding withEdits(InstanceLock lock, boolean forFile) {
         edits = new EditWriter(table.histories(), output, lock, forFile);
         return this;
+    }
+
+    /** Returns whether the buffers are small enough to be kept for the next commit. */
+    public boolean isReusable() {
+        return to.bytes().length <= REUSABLE_BYTES && to.queue().size() + spareKeys.size() <= REUSABLE_OBJECTS;
+    }
+
+    /** Begins the next encoding {@linkplain #forLog for the log}. The {@link #look} of this one has to be done. */
+    public void restart() {
+        table.histories().forgetPrevious();
+        to.queue().forget();
+        rewritten.clear();
+        output.skipClasses(table.classesInLog());
+        Objects.requireNonNull(edits).restart();
+    }
+
+    /** Returns the changed object that leads to a value which cannot be saved; null if there is none. */
+    public @Nullable Object refused() {
+        return refused;
     }
 
     /** Notes that the records are committed to the log, so that later edits there build on them. */
@@ -161,8 +194,11 @@ public final class GraphEncoding {
 
     private boolean writeKeys(Object collection, long number, Collection<?> tokens) {
         boolean byKey = Keys.areSavedFor(collection) && (edits == null || !edits.hasWritten(number));
-        WrittenKeys written = byKey ? WrittenKeys.of(collection, tokens, edits != null) : null;
-        if (written == null) {
+        if (spareKeys.size() == keys.size()) {
+            spareKeys.add(new WrittenKeys());
+        }
+        WrittenKeys written = spareKeys.get(keys.size());
+        if (!byKey || !written.lookUp(collection, tokens, edits != null)) {
             return false;
         }
         table.histories().forget(number);
@@ -185,7 +221,11 @@ public final class GraphEncoding {
      * @param objects the records of type {@link RecordSink#OBJECTS}, in their order
      */
     public SecondLook look(List<byte[]> objects) {
-        return new SecondLook(table, written(), objects, keys, edits == null ? Map.of() : edits.edited());
+        if (look == null) {
+            look = new SecondLook(table, written(), keys, edits == null ? Map.of() : edits.edited());
+        }
+        look.begin(objects);
+        return look;
     }
 
     /** The objects that were written whole or by edits, in order; after a failure also those that were to come. */
@@ -214,6 +254,7 @@ public final class GraphEncoding {
     }
 
     private StateCaptureException refused(Object from, Refusal refusal) {
+        refused = from;
         return new StateCaptureException(ReferencePath.pathTo(from) + " refers to " + refusal.getMessage() + '.', null);
     }
 }

@@ -26,6 +26,8 @@ final class ObjectQueue {
     /** Whether what was taken stays, for {@link #all}. */
     private boolean keeps;
 
+    private @Nullable List<Object> all;
+
     /** Has what is taken stay. */
     void keep() {
         keeps = true;
@@ -81,17 +83,20 @@ final class ObjectQueue {
 
     /** All that were ever in it, in their order; those that were taken only if it keeps them. */
     List<Object> all() {
-        return new AbstractList<>() {
-            @Override
-            public Object get(int index) {
-                return at(index);
-            }
+        if (all == null) {
+            all = new AbstractList<>() {
+                @Override
+                public Object get(int index) {
+                    return at(index);
+                }
 
-            @Override
-            public int size() {
-                return end;
-            }
-        };
+                @Override
+                public int size() {
+                    return end;
+                }
+            };
+        }
+        return all;
     }
 
     /** Takes all. */
@@ -99,6 +104,15 @@ final class ObjectQueue {
         while (!isEmpty()) {
             Object unused = take();
         }
+    }
+
+    /** Forgets the objects that were kept; all have been taken. */
+    void forget() {
+        while (end > 0) {
+            end--;
+            objects[page(end)][place(end)] = null;
+        }
+        first = 0;
     }
 
     /** Returns the length of {@link #all}. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class SecondLook {
     private final ObjectTable table;
     private final List<Object> objects;
-    private final List<byte[]> records;
+    private List<byte[]> records = List.of();
     private final List<WrittenKeys> keys;
     private final Map<Object, byte @Nullable []> edited;
     private int object;
@@ -28,21 +28,28 @@ public final class SecondLook {
      * Creates a look that was not begun.
      *
      * @param objects as {@link GraphEncoding#written} names them
-     * @param records those of type {@link RecordSink#OBJECTS}, in their order
      * @param keys what was written of single keys
      * @param edited as {@link EditWriter#edited} has them
      */
-    SecondLook(
-            ObjectTable table,
-            List<Object> objects,
-            List<byte[]> records,
-            List<WrittenKeys> keys,
-            Map<Object, byte @Nullable []> edited) {
+    SecondLook(ObjectTable table, List<Object> objects, List<WrittenKeys> keys, Map<Object, byte @Nullable []> edited) {
         this.edited = edited;
         this.keys = keys;
         this.table = table;
         this.objects = objects;
-        this.records = records;
+    }
+
+    /**
+     * Starts over.
+     *
+     * @param written the records of type {@link RecordSink#OBJECTS}; the last may be followed by unused bytes
+     */
+    void begin(List<byte[]> written) {
+        if (records != written) {
+            records = written;
+        }
+        object = 0;
+        record = 0;
+        in.end = 0;
     }
 
     /** Whether it has looked at all. */
@@ -56,7 +63,9 @@ public final class SecondLook {
      * @param changed takes the collection and the key where there is something else now
      */
     public void lookAtKeys(BiConsumer<Object, @Nullable Object> changed) {
-        keys.forEach(each -> each.compare(changed));
+        for (int i = 0; i < keys.size(); i++) {
+            keys.get(i).compare(changed);
+        }
         keys.clear();
     }
 
@@ -128,7 +137,9 @@ public final class SecondLook {
     private int begin() {
         while (in.atEnd()) {
             byte[] bytes = records.get(record++);
-            in = new ByteInput(bytes, 0, bytes.length);
+            in.bytes = bytes;
+            in.at = 0;
+            in.end = bytes.length;
         }
         long unused = in.number();
         return in.count();

@@ -21,20 +21,19 @@ import org.jspecify.annotations.Nullable;
 final class WrittenKeys {
     private static final Object ABSENT = new Object();
 
-    private final Object collection;
-    private final @Nullable Object[] keys;
+    private static final @Nullable Object[] NONE = {};
+
+    private Object collection = ABSENT;
+    private @Nullable Object[] keys = NONE;
 
     /** The value of each key. */
-    private final @Nullable Object[] found;
+    private @Nullable Object[] found = NONE;
 
     /** The collection's own object for each key; {@link #keys} itself if that has the same bytes. */
-    private final @Nullable Object[] stored;
+    private @Nullable Object[] stored = NONE;
 
-    private WrittenKeys(Object collection, @Nullable Object[] keys, boolean byBytes) {
-        this.collection = collection;
-        this.keys = keys;
-        this.found = new @Nullable Object[keys.length];
-        this.stored = byBytes ? keys : keys.clone();
+    private void findAll(boolean byBytes) {
+        stored = byBytes ? keys : keys.clone();
         for (int i = 0; i < found.length; i++) {
             found[i] = find(keys[i]);
             if (!byBytes && found[i] != ABSENT) {
@@ -44,25 +43,31 @@ final class WrittenKeys {
     }
 
     /**
-     * Looks up some keys; returns null if the collection cannot be written by these.
+     * Looks up some keys; returns false if the collection cannot be written by these.
      *
      * @param tokens from {@link Keys#token}
      * @param allowsStoredKeys whether the readers know {@link EditEntries#STORED_KEYS}
      */
-    static @Nullable WrittenKeys of(Object collection, Collection<?> tokens, boolean allowsStoredKeys) {
-        @Nullable Object[] all = tokens.toArray();
+    boolean lookUp(Object collection, Collection<?> tokens, boolean allowsStoredKeys) {
+        this.collection = collection;
+        if (keys.length != tokens.size()) {
+            keys = new @Nullable Object[tokens.size()];
+            found = new @Nullable Object[keys.length];
+        }
+        @Nullable Object[] all = tokens.toArray(keys);
         boolean byBytes = true;
         for (int i = 0; i < all.length; i++) {
             all[i] = Keys.ofToken(all[i]);
             byBytes &= Keys.isFoundByBytes(collection, all[i]);
         }
         if (!byBytes && !(allowsStoredKeys && StoredKey.isLogged(collection))) {
-            return null;
+            return false;
         }
         try {
-            return new WrittenKeys(collection, all, byBytes);
+            findAll(byBytes);
+            return true;
         } catch (RuntimeException rejectedKey) {
-            return null;
+            return false;
         }
     }
 
@@ -111,13 +116,17 @@ final class WrittenKeys {
         }
     }
 
-    /** Passes on each key that has another value now. */
+    /** Passes on each key that has another value now, and releases all. */
     void compare(BiConsumer<Object, @Nullable Object> changed) {
         for (int i = 0; i < keys.length; i++) {
             if (isChanged(i)) {
                 changed.accept(collection, stored[i]);
             }
+            found[i] = null;
+            keys[i] = null;
+            stored[i] = null;
         }
+        collection = ABSENT;
     }
 
     private boolean isChanged(int index) {

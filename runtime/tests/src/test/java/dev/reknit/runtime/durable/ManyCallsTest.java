@@ -121,4 +121,33 @@ class ManyCallsTest {
                     .isLessThan(Long.BYTES);
         }
     }
+
+    @Checkpointed
+    static final class Tally {
+        private final Map<String, Boolean> flags = new HashMap<>();
+        private long sum;
+
+        @Journaled(durability = Durability.ASYNC)
+        void count(long more) {
+            sum += more;
+            flags.put("odd", more % 2 == 1);
+        }
+    }
+
+    @Test
+    void commitOfAFieldAndAKey_allocatesNothing() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (World ignored = world()) {
+            Tally tally = new Tally();
+            long least = Long.MAX_VALUE; // The buffers of the log grow now and then.
+            for (int round = 0; round < 20; round++) {
+                long before = threads.getCurrentThreadAllocatedBytes();
+                for (int i = 0; i < 100; i++) {
+                    tally.count(i);
+                }
+                least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+            }
+            assertThat(least).isZero();
+        }
+    }
 }

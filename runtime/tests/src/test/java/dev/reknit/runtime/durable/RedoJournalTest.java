@@ -154,6 +154,19 @@ class RedoJournalTest {
     }
 
     @Test
+    void unsaveableValueInARemovedPart_doesNotFailCalls() {
+        Book book = new Book("one");
+        List<Object> list = new ArrayList<>();
+        book.put("a", list);
+        book.put("a", 1);
+
+        list.add((Runnable) () -> {});
+        book.put("b", 2);
+
+        assertThat(afterCrash("one").entries).hasToString("{a=1, b=2}");
+    }
+
+    @Test
     void changesLargerThanARecord_areCommittedTogether() {
         String text = "long".repeat(5_000);
         Book one = new Book("one");

@@ -22,11 +22,18 @@ public final class ChangedParts implements ChangedObjects {
     private static final int MOST = 1 << 18;
 
     private static final Set<@Nullable Object> ALL_KEYS = Set.of();
+    private static final Map<Object, Set<@Nullable Object>> NONE = Map.of();
+
+    /** A list of up to so many objects is not kept, so its owner can use it again. */
+    private static final int SHORT = GraphEncoding.REUSABLE_OBJECTS;
 
     /** With the keys; null if anything may have changed. */
     private @Nullable Map<Object, Set<@Nullable Object>> objects;
 
     private int size;
+
+    /** All changes, as long as they fit; {@link #objects} is {@link #NONE} until then. */
+    private @Nullable FewChanges few;
 
     /** More objects of which anything may have changed. Mostly nobody asks for those that a checkpoint has just written, and calls wait meanwhile. */
     private List<Object> unsorted = List.of();
@@ -42,7 +49,7 @@ public final class ChangedParts implements ChangedObjects {
 
     /** Nothing has. */
     public static ChangedParts nothing() {
-        return new ChangedParts(new IdentityHashMap<>());
+        return new ChangedParts(NONE);
     }
 
     public boolean isKnown() {
@@ -51,17 +58,23 @@ public final class ChangedParts implements ChangedObjects {
 
     /** Whether nothing was changed. */
     public boolean isEmpty() {
-        return objects != null && objects.isEmpty() && unsorted.isEmpty();
+        return objects != null && objects.isEmpty() && unsorted.isEmpty() && (few == null || few.isEmpty());
     }
 
     /** Whether it is known that an object was changed, or that anything may have been. */
     public boolean has(Object object) {
+        if (objects == NONE) {
+            return few != null && few.has(object);
+        }
         sort();
         return objects == null || objects.containsKey(object);
     }
 
     /** The same for a key of a map or an element of a set. */
     boolean has(Object collection, @Nullable Object key) {
+        if (objects == NONE) {
+            return few != null && few.has(collection, Keys.token(key));
+        }
         sort();
         if (objects == null) {
             return true;
@@ -72,6 +85,56 @@ public final class ChangedParts implements ChangedObjects {
 
     @Override
     public void changed(Object object) {
+        if (object instanceof Undo) {
+            spill();
+        }
+        add(object, FewChanges.WHOLE);
+    }
+
+    @Override
+    public void changed(Object part, @Nullable Object key) {
+        add(part, Keys.areSavedFor(part) ? Keys.token(key) : FewChanges.WHOLE);
+    }
+
+    void add(Object object, @Nullable Object token) {
+        if (objects == NONE) {
+            if (few == null) {
+                few = new FewChanges();
+            }
+            if (few.add(object, token)) {
+                return;
+            }
+            spill();
+        }
+        if (token == FewChanges.WHOLE) {
+            addWhole(object);
+        } else {
+            addKey(object, token);
+        }
+    }
+
+    private void spill() {
+        if (objects == NONE) {
+            objects = new IdentityHashMap<>();
+            if (few != null) {
+                few.addTo(this);
+                few.clear();
+            }
+        }
+    }
+
+    /** Forgets all changes. */
+    void clear() {
+        if (objects != NONE) {
+            objects = NONE;
+            unsorted = List.of();
+            size = 0;
+        } else if (few != null) {
+            few.clear();
+        }
+    }
+
+    private void addWhole(Object object) {
         if (objects == null) {
             return;
         }
@@ -82,8 +145,7 @@ public final class ChangedParts implements ChangedObjects {
         }
     }
 
-    @Override
-    public void changed(Object collection, @Nullable Object key) {
+    private void addKey(Object collection, @Nullable Object token) {
         if (objects == null) {
             return;
         }
@@ -91,7 +153,7 @@ public final class ChangedParts implements ChangedObjects {
         if (keys == ALL_KEYS) {
             return;
         }
-        if (size >= MOST || (keys == null && !Keys.areSavedFor(collection)) || isCheaperToCompare(collection, keys)) {
+        if (size >= MOST || isCheaperToCompare(collection, keys)) {
             changed(collection);
             return;
         }
@@ -99,7 +161,7 @@ public final class ChangedParts implements ChangedObjects {
             keys = new LinkedHashSet<>(); // In the order in which they came into the collection.
             objects.put(collection, keys);
         }
-        if (keys.add(Keys.token(key))) {
+        if (keys.add(token)) {
             size++;
         }
     }
@@ -126,6 +188,13 @@ public final class ChangedParts implements ChangedObjects {
 
     /** Adds what was gathered before. */
     public void add(ChangedParts others) {
+        if (others.objects == NONE) {
+            if (others.few != null) {
+                others.few.addTo(this);
+            }
+            return;
+        }
+        spill();
         others.sort();
         if (others.objects == null) {
             objects = null;
@@ -140,8 +209,15 @@ public final class ChangedParts implements ChangedObjects {
         });
     }
 
-    /** Adds objects of which anything may have changed; their list has to stay as it is. */
+    /** Adds objects of which anything may have changed; a long list has to stay as it is. */
     public void add(List<Object> others) {
+        if (others.size() <= SHORT) {
+            for (int i = 0; i < others.size(); i++) {
+                changed(others.get(i));
+            }
+            return;
+        }
+        spill();
         sort();
         if (size + others.size() > MOST) {
             objects = null;
@@ -160,6 +236,13 @@ public final class ChangedParts implements ChangedObjects {
 
     /** Encodes the changes; with {@code keepsOrder}, so that small hash tables recover their iteration order. */
     public void writeTo(GraphEncoding encoding, boolean keepsOrder) {
+        if (objects == NONE && (few == null || !keepsOrder)) {
+            if (few != null) {
+                few.writeTo(encoding);
+            }
+            return;
+        }
+        spill();
         sort();
         if (objects != null) {
             if (keepsOrder) {

@@ -1,24 +1,31 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.SecondLook;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The checkpoints of one state that are still to have their {@link SecondLook}. For whoever has the object's lock, but for what says otherwise. */
 final class SecondLooks {
     private final UnsavedState state;
-    private final Deque<SecondLook> ofLog = new ArrayDeque<>();
+    private final BiConsumer<Object, @Nullable Object> foundKey;
+    private final Predicate<Object> isChanged;
+
+    /** That of the last commit; it is done before the next one. */
+    private @Nullable SecondLook ofLog;
+
     private volatile @Nullable SecondLook ofFile;
 
     SecondLooks(UnsavedState state) {
         this.state = state;
+        this.foundKey = state::found;
+        this.isChanged = each -> state.changed().has(each);
     }
 
     /** A checkpoint was written to the log. */
     void addOfLog(SecondLook look) {
-        ofLog.add(look);
+        ofLog = look;
     }
 
     /** One was taken for a file; with null, it was not written after all. */
@@ -27,7 +34,7 @@ final class SecondLooks {
     }
 
     boolean isAny() {
-        return !ofLog.isEmpty() || isAnyOfFile();
+        return ofLog != null || isAnyOfFile();
     }
 
     /** May be asked by any thread. */
@@ -48,10 +55,11 @@ final class SecondLooks {
 
     /** What was changed since those in the log were written is in no checkpoint. */
     void lookAtLog(Consumer<Object> found) {
-        while (!ofLog.isEmpty()) {
-            SecondLook at = ofLog.remove();
-            at.lookAtKeys(state::found);
-            at.goOn(Long.MAX_VALUE, each -> state.changed().has(each), found);
+        SecondLook at = ofLog;
+        if (at != null) {
+            ofLog = null;
+            at.lookAtKeys(foundKey);
+            at.goOn(Long.MAX_VALUE, isChanged, found);
         }
     }
 

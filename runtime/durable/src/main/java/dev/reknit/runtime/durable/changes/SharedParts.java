@@ -15,7 +15,9 @@ public final class SharedParts {
      * is done once for each combination of classes, by the thread that writes their checkpoints. For whoever has the lock.
      */
     public static void tell(DurableObject durable) {
-        for (Marked part : durable.unsaved().table().takeForeign()) {
+        List<Marked> foreign = durable.unsaved().table().takeForeign();
+        for (int i = 0; i < foreign.size(); i++) {
+            Marked part = foreign.get(i);
             Keeper keeper = Keeper.of(part);
             UnsavedState state = keeper == null ? null : UnsavedState.of(keeper);
             if (state == null || DurableObject.of(part) != null) {

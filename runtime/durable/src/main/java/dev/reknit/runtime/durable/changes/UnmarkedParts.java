@@ -29,6 +29,7 @@ public final class UnmarkedParts {
     private final ObjectTable table;
     private final HandedOutParts handedOut = new HandedOutParts();
     private final GivenParts given = new GivenParts();
+    private final Consumer<Object> noteGiven = this::given;
 
     /** Those without numbers that calls were given or have copied: one that is given again may have come into the state meanwhile. By identity. */
     private @Nullable Cache<Object, Boolean> met;
@@ -87,7 +88,7 @@ public final class UnmarkedParts {
     void committed(EncodedCheckpoint changes) {
         if (table.compares()) {
             if (!readByStore) {
-                changes.encoding().forEachNew(this::given);
+                changes.encoding().forEachNew(noteGiven);
             }
             table.letGo();
         }
@@ -170,7 +171,9 @@ public final class UnmarkedParts {
         } else if (table.compares() && table.comparesLittle()) {
             table.compareBeforeCall(changed);
         }
-        compareGiven(true, changed);
+        if (isAnyGiven()) {
+            compareGiven(true, changed);
+        }
         return isAnyHandedOut() && state.compareHandedOut(true, changed) && state.mayHaveNew();
     }
 

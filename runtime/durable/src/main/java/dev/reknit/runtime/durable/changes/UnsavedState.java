@@ -92,6 +92,9 @@ public final class UnsavedState implements ObjectTable.Listener {
     /** Whether a rollback has left a hash table in an order that the log does not lead to. */
     private boolean reordered;
 
+    /** The buffers of the last commit, unless they are large. Its second look precedes the next encoding. */
+    private @Nullable EncodedCheckpoint reusable;
+
     /** Whether anything was changed since the last checkpoint in a file was taken. Read by any thread. */
     private volatile boolean dirty;
 
@@ -437,9 +440,9 @@ public final class UnsavedState implements ObjectTable.Listener {
         numberedBefore = table.last();
         Object self = Objects.requireNonNull(durable.object());
         boolean whole = !hasCheckpoint() || !changed.isKnown() || !underWay.isKnown();
-        EncodedRecords records = new EncodedRecords();
+        EncodedCheckpoint taken = beginEncoding(whole);
+        GraphEncoding encoding = taken.encoding();
         table.gatherReferred(true);
-        GraphEncoding encoding = GraphEncoding.forLog(table, records, whole, durable.lock());
         UndoLog paused = UndoLog.pause();
         try {
             long root = encoding.root(self);
@@ -448,14 +451,31 @@ public final class UnsavedState implements ObjectTable.Listener {
                 changed.writeTo(encoding, effects == null);
             }
             encoding.finish();
-            return new EncodedCheckpoint(records, encoding, root, whole ? 0 : baseline.position());
+            return taken.finished(root, whole ? 0 : baseline.position());
         } catch (Throwable failure) {
             putBack(whole, encoding);
-            throw failure;
+            Object refused = encoding.refused();
+            if (whole || refused == null || has(refused)) {
+                throw failure;
+            }
+            changedAnything(); // That part has left the state, so the whole state can be saved.
+            return takeForLog();
         } finally {
             UndoLog.resume(paused);
             table.gatherReferred(false);
         }
+    }
+
+    private EncodedCheckpoint beginEncoding(boolean whole) {
+        if (!whole && reusable != null) {
+            reusable.restart();
+            return reusable;
+        }
+        EncodedRecords records = new EncodedRecords();
+        EncodedCheckpoint fresh =
+                new EncodedCheckpoint(records, GraphEncoding.forLog(table, records, whole, durable.lock()));
+        reusable = whole ? null : fresh;
+        return fresh;
     }
 
     /** A checkpoint that was taken is not in the log, or counts for nothing there. */
@@ -468,6 +488,7 @@ public final class UnsavedState implements ObjectTable.Listener {
         if (whole) {
             baseline.detach();
         }
+        reusable = null;
         encoding.discard();
     }
 
@@ -491,12 +512,20 @@ public final class UnsavedState implements ObjectTable.Listener {
             unmarked.committed(taken);
         }
         taken.encoding().logged();
-        changed = ChangedParts.nothing();
-        underWay = ChangedParts.nothing();
-        outside = false;
-        outsideUnderWay = false;
+        if (!taken.encoding().isReusable()) {
+            reusable = null;
+        }
+        changed.clear();
+        if (!underWay.isEmpty()) {
+            underWay = ChangedParts.nothing(); // Not cleared: the task that writes the file may have the same set.
+        }
         reordered = false;
-        unsettled = durable.hasUncompensatedChanges();
+        // Volatile writes are expensive, and these flags are mostly unset.
+        if (outside || outsideUnderWay || unsettled || !durable.isSettled()) {
+            outside = false;
+            outsideUnderWay = false;
+            unsettled = durable.hasUncompensatedChanges();
+        }
         looks.addOfLog(taken.encoding().look(taken.records().objects()));
     }
 

@@ -269,7 +269,7 @@ public final class CheckpointTask {
         } else {
             unsaved.taken(written, encoding.look(records.objects()), base == null);
         }
-        return new EncodedCheckpoint(records, encoding, root, base == null ? 0 : base.position());
+        return new EncodedCheckpoint(records, encoding).finished(root, base == null ? 0 : base.position());
     }
 
     private void write(SnapshotOutput output) {

@@ -2,10 +2,47 @@ package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.encoding.GraphEncoding;
 
-/**
- * A checkpoint in memory.
- *
- * @param root the number of the object in it
- * @param base the position from which on it has all changes; 0 if it has everything
- */
-public record EncodedCheckpoint(EncodedRecords records, GraphEncoding encoding, long root, long base) {}
+/** A checkpoint, or the changes of a commit, in memory. */
+public final class EncodedCheckpoint {
+    private final EncodedRecords records;
+    private final GraphEncoding encoding;
+    private long root;
+    private long base;
+
+    /** Creates one whose encoding writes to the given records. */
+    public EncodedCheckpoint(EncodedRecords records, GraphEncoding encoding) {
+        this.records = records;
+        this.encoding = encoding;
+    }
+
+    /** Notes the result of the encoding, and returns this. */
+    public EncodedCheckpoint finished(long rootNumber, long basePosition) {
+        root = rootNumber;
+        base = basePosition;
+        return this;
+    }
+
+    /** Empties it for the next commit. */
+    public void restart() {
+        records.clear();
+        encoding.restart();
+    }
+
+    public EncodedRecords records() {
+        return records;
+    }
+
+    public GraphEncoding encoding() {
+        return encoding;
+    }
+
+    /** Returns the number of the durable object in its graph. */
+    public long root() {
+        return root;
+    }
+
+    /** Returns the position from which on it has all changes; 0 if it has the whole state. */
+    public long base() {
+        return base;
+    }
+}

@@ -7,11 +7,19 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The records of one checkpoint behind its header, in memory. For one thread. */
 public final class EncodedRecords implements RecordSink {
+    private static final int BUFFER_BYTES = 256;
+
     private final List<Integer> types = new ArrayList<>();
     private final List<byte[]> records = new ArrayList<>();
+
+    /** Holds the only record, in place of the lists, if that is a short one of objects. Null until they are reused. */
+    private @Nullable List<byte[]> buffer;
+
+    private int buffered;
 
     /** Takes one. */
     @FunctionalInterface
@@ -21,12 +29,39 @@ public final class EncodedRecords implements RecordSink {
 
     @Override
     public void record(int type, byte[] bytes, int length) {
+        if (buffer != null && buffered == 0 && records.isEmpty() && type == OBJECTS && length <= BUFFER_BYTES) {
+            System.arraycopy(bytes, 0, buffer.get(0), 0, length);
+            buffered = length;
+        } else {
+            unbuffer();
+            add(type, bytes, length);
+        }
+    }
+
+    /** Forgets the records, to take those of the next commit. */
+    void clear() {
+        types.clear();
+        records.clear();
+        buffered = 0;
+        if (buffer == null) {
+            buffer = List.of(new byte[BUFFER_BYTES]);
+        }
+    }
+
+    private void unbuffer() {
+        if (buffer != null && buffered > 0) {
+            add(OBJECTS, buffer.get(0), buffered);
+            buffered = 0;
+        }
+    }
+
+    private void add(int type, byte[] bytes, int length) {
         types.add(type);
         records.add(Arrays.copyOf(bytes, length));
     }
 
     long bytes() {
-        long sum = 0;
+        long sum = buffered;
         for (byte[] each : records) {
             sum += each.length;
         }
@@ -35,7 +70,7 @@ public final class EncodedRecords implements RecordSink {
 
     /** Returns their length as the chunks of a redo record. */
     public long chunkBytes() {
-        long sum = 0;
+        long sum = buffered == 0 ? 0 : CommitRecord.chunkBytes(buffered);
         for (int i = 0; i < records.size(); i++) {
             sum += CommitRecord.chunkBytes(records.get(i).length);
         }
@@ -43,19 +78,26 @@ public final class EncodedRecords implements RecordSink {
     }
 
     public void putChunks(ByteBuffer to) {
+        if (buffer != null && buffered > 0) {
+            CommitRecord.putChunk(to, OBJECTS, buffer.get(0), buffered);
+        }
         for (int i = 0; i < records.size(); i++) {
             CommitRecord.putChunk(to, types.get(i), records.get(i), records.get(i).length);
         }
     }
 
     public void forEach(Taker to) {
+        unbuffer();
         for (int i = 0; i < records.size(); i++) {
             to.take(types.get(i), records.get(i));
         }
     }
 
-    /** Those that have objects, as a whole. */
+    /** Those that have objects, as a whole. The last may be followed by unused bytes. */
     public List<byte[]> objects() {
+        if (buffer != null && records.isEmpty()) {
+            return buffer;
+        }
         List<byte[]> objects = new ArrayList<>();
         ByteArrayOutputStream beginning = new ByteArrayOutputStream();
         for (int i = 0; i < records.size(); i++) {

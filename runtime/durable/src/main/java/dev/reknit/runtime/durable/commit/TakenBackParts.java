@@ -18,7 +18,9 @@ public final class TakenBackParts {
 
     /** Called with the object's lock, before the state is read. */
     public void checkpointTaken() {
-        due = true;
+        if (!due) {
+            due = true;
+        }
     }
 
     /** Such a call has failed, and its thread has no scope open any more. Does not throw. */
