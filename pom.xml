@@ -416,6 +416,9 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.6.1</version>
                     <configuration>
+                        <environmentVariables>
+                            <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
+                        </environmentVariables>
                         <argLine>@{argLine} ${test.jvm.options} -Xshare:auto</argLine>
                         <systemPropertyVariables>
                             <reknit.slow>${reknit.slow}</reknit.slow>

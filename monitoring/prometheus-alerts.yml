@@ -62,6 +62,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }}: the store {{ $labels.store }} on {{ $labels.instance }} has had no backup for more than a day"
+      - alert: ReknitOffSiteBackupIsOld
+        expr: ft_backup_offsite_age > 26 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }}: the store {{ $labels.store }} on {{ $labels.instance }} has had no complete off-site backup for more than a day"
       - alert: ReknitNoQuorum
         expr: ft_cluster_quorum == 0
         for: 1m

@@ -39,6 +39,9 @@ public @interface BackedUp {
     /** A folder that has the folders of backups. Unless told, that of {@code data/reports} is beside it: {@code data/.reports.reknit-backup}. */
     String to() default "";
 
+    /** Glob patterns of names or paths that are neither backed up nor rolled back. Example: {@code "*.tmp"}. */
+    String[] exclude() default {};
+
     /** How long an attempt may wait for other calls on its files, in {@link #maxWaitUnit()}; 0 or more. */
     @InUnit("maxWaitUnit")
     long maxWait() default 60;

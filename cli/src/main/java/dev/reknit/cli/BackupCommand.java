@@ -6,11 +6,14 @@ import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,8 +36,8 @@ import picocli.CommandLine.Spec;
         name = "backup",
         mixinStandardHelpOptions = true,
         description = {
-            "Backs up a folder, a file or a store of durable objects. It may change meanwhile. Each piece of a file is stored once, however many backups have it.",
-            "If it was interrupted, run it again: it goes on where it was. Ends with 1 if a file could not be read."
+            "Backs up a folder, a file or a store, which may be in use. Unchanged data is stored once.",
+            "An interrupted backup continues when it is run again. Exits with 1 if the backup is incomplete, or if it found damage or a sudden loss of data."
         })
 final class BackupCommand implements Callable<Integer> {
     @Spec
@@ -46,15 +50,11 @@ final class BackupCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "FOLDER",
             converter = LocationArguments.Store.class,
-            description = "What is backed up; of a store in a database, its url.")
+            description = "The folder or file, or the URL of a store in a database.")
     private String source = "";
 
-    @Option(
-            names = "--to",
-            required = true,
-            paramLabel = "TARGET",
-            description = "The folder where backups are kept, of any number of folders. Best on another disk.")
-    private Path target;
+    @Option(names = "--to", required = true, paramLabel = "TARGET", description = RepositoryArguments.DESCRIPTION)
+    private BackupTarget target;
 
     @Option(
             names = "--kind",
@@ -77,15 +77,22 @@ final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--keep",
             paramLabel = "RULES",
-            description = "Deletes older backups of the folder but these, such as '24 hourly, 7 daily, 12 monthly'.")
+            description = "Deletes the other backups of this source, such as 'within 2d, 7 daily, 12 monthly'.")
     private @Nullable String keep;
 
-    @Option(
-            names = "--max-rate",
-            paramLabel = "MIB",
-            description =
-                    "Reads no more than so many MiB in a second, which leaves the machine to a program that is busy.")
+    @Option(names = "--max-rate", paramLabel = "MIB", description = "Limits reading to so many MiB per second.")
     private int maxRate;
+
+    @Option(
+            names = "--label",
+            description = "Identifies the source instead of the host name, which changes in containers.")
+    private String label = "";
+
+    @Option(names = "--existing", description = "Fails if the repository does not exist yet; see reknit init.")
+    private boolean existing;
+
+    @Option(names = "--dry-run", description = "Lists the backups that --keep would delete, and changes nothing.")
+    private boolean dryRun;
 
     @Option(names = "--json", description = "One JSON object.")
     private boolean json;
@@ -95,6 +102,11 @@ final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Retention retention = retention();
+        try {
+            excluded.forEach(each -> FileSystems.getDefault().getPathMatcher("glob:" + each));
+        } catch (PatternSyntaxException e) {
+            throw new ParameterException(spec.commandLine(), "--exclude " + e.getPattern() + ": " + e.getDescription());
+        }
         if (name.matches("\\d+") || maxRate < 0) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -112,9 +124,25 @@ final class BackupCommand implements Callable<Integer> {
             throw new CannotException(outdated); // A job of before the cluster must not go on as if all were well.
         }
         Collection<StorePlace> objects = place.objects().values();
-        try (BackupRepository backups = arguments.open(target)) {
-            for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
+        Collection<StorePlace> sources = objects.isEmpty() ? List.of(place) : objects;
+        if (existing) {
+            arguments.look(target).close();
+        }
+        KnownRepositories known = new KnownRepositories(
+                path == null ? place.toString() : path.toRealPath().toString(), target);
+        if (dryRun) {
+            preview(sources, retention, known.id());
+            return 0;
+        }
+        try (BackupRepository backups = arguments.create(target, known.id()).labelSources(label)) {
+            for (StorePlace each : sources) {
                 backUp(backups, each, retention);
+            }
+            if (!known.remember(backups.id()) && !existing && !json) {
+                spec.commandLine()
+                        .getOut()
+                        .println(
+                                "The id of the repository cannot be saved. Set XDG_STATE_HOME or pass --existing, so that a missing mount is noticed.");
             }
         }
         return problems.isEmpty() ? 0 : Reknit.FOUND;
@@ -132,18 +160,52 @@ final class BackupCommand implements Callable<Integer> {
                             ? progress
                             : progress.andThen(new Throttle(() -> (long) maxRate << 20, SystemTime.INSTANCE)),
                     problems::add);
-            backup = place.isStore() ? backUpStore(backups, place, options) : backups.backUp(place.path(), options);
+            backup = place.pathIfAny() == null
+                    ? backUpStore(backups, place, options)
+                    : backups.backUp(place.path(), options);
         }
-        List<Backup> deleted = retention == null ? List.of() : backups.keep(retention, backup.source());
-        tell(backup, deleted.size(), System.nanoTime() - begun);
+        int deleted = 0;
+        try {
+            deleted = retention == null
+                    ? 0
+                    : backups.keep(retention, backup.source()).size();
+        } catch (StoreException e) {
+            problems.add("" + e.getMessage());
+        }
+        tell(backup, deleted, System.nanoTime() - begun);
     }
 
-    private static Backup backUpStore(BackupRepository backups, StorePlace given, BackupOptions options)
+    private static Backup backUpStore(BackupRepository backups, StorePlace place, BackupOptions options)
             throws IOException {
-        Path path = given.pathIfAny();
-        StorePlace place = path == null ? given : new StorePlace(path.toRealPath());
         try (Folder store = place.look()) {
             return backups.backUpStore(store, options);
+        }
+    }
+
+    private void preview(Collection<StorePlace> sources, @Nullable Retention retention, String knownId)
+            throws IOException {
+        List<Backup> expiring = new ArrayList<>();
+        try (BackupRepository backups =
+                BackupRepository.open(target.read(""), RepositoryArguments.orNone(arguments.keys()))) {
+            backups.labelSources(label).expect(knownId);
+            for (StorePlace each : sources) {
+                try (Folder database = each.pathIfAny() == null ? each.look() : null) {
+                    String own = database == null ? backups.sourceOf(each.path()) : backups.sourceOf(database);
+                    expiring.addAll(retention == null ? List.of() : backups.expiring(retention, own));
+                }
+            }
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.println(Json.of(Map.of(
+                    "dryRun",
+                    true,
+                    "expiring",
+                    expiring.stream().map(Backup::number).toList())));
+        } else {
+            expiring.forEach(
+                    each -> out.println("would delete backup " + each.number() + ForgetCommand.described(each)));
+            out.println("Nothing has been changed.");
         }
     }
 

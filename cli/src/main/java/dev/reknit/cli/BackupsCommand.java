@@ -4,60 +4,65 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
-import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code reknit backups TARGET}. */
 @Command(
         name = "backups",
         mixinStandardHelpOptions = true,
-        description = "Lists the backups in a folder. Changes nothing; another backup may be written meanwhile.")
-final class BackupsCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
-    @Mixin
-    private RepositoryArguments arguments = new RepositoryArguments();
-
-    @Parameters(index = "0", paramLabel = "TARGET", description = "The folder where backups are kept.")
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Path target;
-
-    @Option(names = "--json", description = "One JSON object.")
-    private boolean json;
+        description = "Lists the backups of a repository. Exits with 1 if one is unreadable.")
+final class BackupsCommand extends RepositoryCommand {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         try (BackupRepository backups = arguments.look(target)) {
-            List<Backup> all = backups.backups();
+            List<BackupRepository.Details> all =
+                    backups.details().stream().filter(each -> !each.isNested()).toList();
+            Map<Long, String> unreadable = backups.unreadable();
             if (json) {
-                out.println(Json.of(Map.of(
-                        "backups", all.stream().map(RepositoryArguments::asMap).toList())));
-                return 0;
+                Map<String, Object> map = new LinkedHashMap<>();
+                map.put("backups", all.stream().map(BackupsCommand::asMap).toList());
+                if (!unreadable.isEmpty()) {
+                    map.put("unreadable", List.copyOf(unreadable.keySet()));
+                }
+                out.println(Json.of(map));
+            } else {
+                print(all, out);
+                unreadable.forEach(
+                        (number, reason) -> out.println("UNREADABLE  backup " + number + ": " + Texts.plain(reason)));
             }
-            Table table = new Table(">BACKUP", "ENDED", "KIND", ">FILES", ">SIZE", ">NEW", "NAME", "OF");
-            for (Backup each : all) {
-                table.add(
-                        "" + each.number(),
-                        Checkpoint.text(each.ended()),
-                        RepositoryArguments.kind(each) + (each.missed().isEmpty() ? "" : ", INCOMPLETE"),
-                        "" + each.files(),
-                        ListCommand.size(each.bytes()),
-                        ListCommand.size(each.stored()),
-                        Texts.plain(each.name()),
-                        Texts.plain(each.source()));
-            }
-            table.print(out);
+            return unreadable.isEmpty() ? 0 : Reknit.FOUND;
         }
-        return 0;
+    }
+
+    private static Map<String, Object> asMap(BackupRepository.Details details) {
+        Map<String, Object> map = RepositoryArguments.asMap(details.backup());
+        map.put("sourceId", details.sourceId());
+        map.put("host", details.host());
+        map.put("key", details.key());
+        return map;
+    }
+
+    private static void print(List<BackupRepository.Details> all, PrintWriter out) {
+        Table table = new Table(">BACKUP", "ENDED", "KIND", ">FILES", ">SIZE", ">NEW", "NAME", "KEY", "HOST", "OF");
+        for (BackupRepository.Details details : all) {
+            Backup each = details.backup();
+            table.add(
+                    "" + each.number(),
+                    Checkpoint.text(each.ended()),
+                    RepositoryArguments.kind(each) + (each.missed().isEmpty() ? "" : ", INCOMPLETE"),
+                    "" + each.files(),
+                    ListCommand.size(each.bytes()),
+                    ListCommand.size(each.stored()),
+                    Texts.plain(each.name()),
+                    Texts.plain(details.key()),
+                    Texts.plain(details.host()),
+                    Texts.plain(each.source()));
+        }
+        table.print(out);
     }
 }

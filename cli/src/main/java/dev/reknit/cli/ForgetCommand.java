@@ -5,48 +5,31 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Deletion;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code reknit forget TARGET [BACKUP...]}. */
 @Command(
         name = "forget",
         mixinStandardHelpOptions = true,
         description = {
-            "Deletes backups, also those with names, and frees the room of what only they had. All others stay whole.",
-            "Without BACKUP it only frees room, such as after it was interrupted. Ends with 1 if a damaged backup keeps it from that."
+            "Deletes backups, including named ones, and frees their space. All others stay complete.",
+            "Without BACKUP it only frees space. Exits with 1 if a damaged backup prevents that."
         })
-final class ForgetCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
-    @Mixin
-    private RepositoryArguments arguments = new RepositoryArguments();
-
-    @Parameters(index = "0", paramLabel = "TARGET", description = "The folder where backups are kept.")
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Path target;
+final class ForgetCommand extends RepositoryCommand {
 
     @Parameters(index = "1..*", paramLabel = "BACKUP", description = "The number or the name of a backup.")
     private List<String> wanted = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Says which backups would be deleted, and changes nothing.")
     private boolean dryRun;
-
-    @Option(names = "--json", description = "One JSON object.")
-    private boolean json;
 
     @Override
     public Integer call() {
@@ -66,7 +49,7 @@ final class ForgetCommand implements Callable<Integer> {
     }
 
     private Deletion delete(List<Long> numbers) {
-        try (BackupRepository backups = arguments.open(target)) {
+        try (BackupRepository backups = arguments.change(target)) {
             return backups.delete(numbers);
         }
     }
@@ -77,11 +60,11 @@ final class ForgetCommand implements Callable<Integer> {
         map.put("freed", done.freed());
         map.put("damage", done.damage());
         map.put("dryRun", dryRun);
-        spec.commandLine().getOut().println(Json.of(map));
+        out().println(Json.of(map));
     }
 
     private void tell(Deletion done, Map<Long, Backup> before) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         for (long each : done.numbers()) {
             out.println((dryRun ? "would delete" : "deleted") + " backup " + each + described(before.get(each)));
         }
@@ -92,12 +75,12 @@ final class ForgetCommand implements Callable<Integer> {
             out.println(ListCommand.size(done.freed()) + " freed");
         } else {
             out.println(
-                    "No room was freed, since nobody knows what a damaged backup needs. Delete that, too: reknit forget "
+                    "No space was freed, because the chunks of an unreadable backup are unknown. Delete that, too: reknit forget "
                             + Texts.argument("" + target) + " NUMBER");
         }
     }
 
-    private static String described(@Nullable Backup backup) {
+    static String described(@Nullable Backup backup) {
         if (backup == null) {
             return ", damaged or not finished";
         }

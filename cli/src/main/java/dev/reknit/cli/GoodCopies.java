@@ -1,9 +1,10 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,19 +16,24 @@ final class GoodCopies {
     private GoodCopies() {}
 
     /** The files that backups can mend, each with the number of the one that has it. */
-    static Map<String, Long> in(BackupRepository backups, Folder store, Findings found, boolean apply) {
-        List<String> sources = backups.backups().stream()
-                .filter(Backup::isStore)
-                .map(Backup::source)
+    static Map<String, Long> in(BackupRepository backups, Folder store, Findings found, boolean apply)
+            throws IOException {
+        long id = StoreLayout.id(store);
+        List<String> sources = backups.details().stream()
+                .filter(each -> each.backup().isStore() && each.path().equals(store.toString()))
+                .filter(each -> id == 0 || each.storeId() == 0 || each.storeId() == id)
+                .map(each -> each.backup().source())
                 .distinct()
                 .toList();
-        String source = store.toString();
-        if (!sources.contains(source)) {
-            throw new CannotException("There is no backup of " + Texts.plain(source) + " in " + backups
-                    + ". Which there are, says: reknit backups " + Texts.argument(backups.toString()));
+        if (sources.isEmpty() || (id == 0 && sources.size() > 1)) {
+            throw new CannotException("There is no backup of " + Texts.plain(store.toString()) + " with its id in "
+                    + backups + ". To list them, run: reknit backups " + Texts.argument(backups.toString()));
         }
         return backups.mendStore(
-                store, source, found.missing().stream().map(Flaw::file).toList(), apply);
+                store,
+                sources.get(sources.size() - 1),
+                found.missing().stream().map(Flaw::file).toList(),
+                apply);
     }
 
     /** Members of a group mend each other. */

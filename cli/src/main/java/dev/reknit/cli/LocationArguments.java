@@ -1,6 +1,6 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.internal.LocationException;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.internal.Locations;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -16,11 +16,16 @@ final class LocationArguments {
         return converted(() -> Locations.path(value));
     }
 
+    /** Converts the place of a backup repository. */
+    static BackupTarget target(String value) {
+        return converted(() -> new BackupTarget(value, LocationArguments.class.getClassLoader()));
+    }
+
     /** For any other exception, picocli would print the value with its password. */
     private static <T> T converted(Supplier<T> parse) {
         try {
             return parse.get();
-        } catch (LocationException | CannotException e) {
+        } catch (IllegalArgumentException | CannotException e) {
             throw new TypeConversionException(e.getMessage());
         }
     }
@@ -30,6 +35,14 @@ final class LocationArguments {
         @Override
         public String convert(String value) {
             return converted(() -> new StorePlace(value).supported().text());
+        }
+    }
+
+    /** A store, or a site for the commands that also accept a backup repository. */
+    static final class StoreOrSite implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            return converted(() -> new StorePlace(value).isSite()) ? value : new Store().convert(value);
         }
     }
 

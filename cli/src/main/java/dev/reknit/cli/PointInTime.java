@@ -38,6 +38,11 @@ record PointInTime(Instant begin, Instant end, long position, String text, boole
         return position == Long.MAX_VALUE;
     }
 
+    /** Returns the first instant of the time. A restore to 21:00 must not include what happened at 21:00:30. */
+    PointInTime instant() {
+        return new PointInTime(begin, begin, position, text, isLocal);
+    }
+
     boolean isAtOrAfter(Snapshot snapshot) {
         return isAtOrAfter(snapshot.created(), snapshot.position());
     }

@@ -1,5 +1,7 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.store.FileOwners;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,10 +32,14 @@ import picocli.CommandLine.ScopeType;
             CopyCommand.class,
             BackupCommand.class,
             BackupsCommand.class,
+            FilesCommand.class,
             RestoreCommand.class,
             ForgetCommand.class,
+            InitCommand.class,
+            RekeyCommand.class,
             StandbyCommand.class,
             TakeoverCommand.class,
+            GenerationsCommand.class,
             StrandedCommand.class,
             QuorumCommand.class,
             ExportCommand.class,
@@ -86,11 +92,13 @@ public final class Reknit {
 
     /** Runs a command, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... arguments) {
+        FileOwners.inheritFromFolders();
         Refusals refusals = new Refusals();
         CommandLine line = commands(arguments)
                 .setOut(out)
                 .setErr(err)
                 .registerConverter(Path.class, LocationArguments::path)
+                .registerConverter(BackupTarget.class, LocationArguments::target)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(refusals)
                 .setExecutionExceptionHandler(refusals);

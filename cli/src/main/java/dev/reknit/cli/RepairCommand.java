@@ -1,9 +1,9 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
-import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -56,8 +55,8 @@ final class RepairCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "TARGET",
-            description = "A folder with backups of the store, to mend it from.")
-    private @Nullable Path backups;
+            description = "A repository with backups of the store, to repair it from.")
+    private @Nullable BackupTarget backups;
 
     @Option(names = "--json", description = "One JSON object; asks nothing, and does nothing without --yes.")
     private boolean json;
@@ -66,11 +65,11 @@ final class RepairCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         StorePlace place = arguments.place();
         PrintWriter out = spec.commandLine().getOut();
-        Path path = place.pathIfAny();
-        GoodCopies.refuseReplica(path);
-        if (path != null && RepositoryArguments.isRepository(path)) {
-            return repairedBackups(path, out);
+        BackupTarget repository = RepositoryArguments.at(place);
+        if (repository != null) {
+            return repairedBackups(repository, out);
         }
+        GoodCopies.refuseReplica(place.pathIfAny());
         try (Folder folder = place.open()) {
             if (backups != null) {
                 mend(folder, backups, out);
@@ -106,8 +105,9 @@ final class RepairCommand implements Callable<Integer> {
         }
     }
 
-    private int repairedBackups(Path folder, PrintWriter out) {
-        try (BackupRepository repository = BackupRepository.open(DiskFolder.open(folder), arguments.keys())) {
+    private int repairedBackups(BackupTarget folder, PrintWriter out) {
+        try (BackupRepository repository =
+                RepositoryArguments.change(folder, arguments.keys(), BackupTarget.LOCK_WAIT)) {
             List<String> damage = repository.repair();
             if (json) {
                 out.println(Json.of(Map.of("damage", damage)));
@@ -123,7 +123,7 @@ final class RepairCommand implements Callable<Integer> {
     }
 
     /** Takes what is whole in backups. What else is missing may show only when the log can be read again. */
-    private void mend(Folder folder, Path from, PrintWriter out) throws IOException {
+    private void mend(Folder folder, BackupTarget from, PrintWriter out) throws IOException {
         try (BackupRepository repository = RepositoryArguments.look(from, arguments.keys())) {
             boolean isMended = true;
             while (isMended) {

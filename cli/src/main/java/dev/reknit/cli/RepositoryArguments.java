@@ -2,54 +2,116 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
-import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.durable.BackupTarget;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.store.BackupFile;
+import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.ReadOnlyFolder;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.RemoteFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
-/** Opens the folder of a backup repository. */
+/** Opens a backup repository. */
 final class RepositoryArguments extends KeyArguments {
-    private static final Pattern KEPT = Pattern.compile("\\d{20}\\.(pack|backup|backup\\.deleted)");
+    static final String DESCRIPTION = "The backup repository: a folder, s3://… or sftp://….";
 
-    /** To be written; begun if there is none. */
-    BackupRepository open(Path folder) {
-        if (Files.exists(folder) && !isRepository(folder) && !isEmpty(folder)) {
+    @Option(
+            names = "--lock-wait",
+            paramLabel = "SECONDS",
+            description = "How long a command that writes waits for another one. Default: ${DEFAULT-VALUE}.")
+    private int lockWait = (int) BackupTarget.LOCK_WAIT.toSeconds();
+
+    @Option(names = "--repository", paramLabel = "NAME", description = SiteArguments.REPOSITORY)
+    private String shipped = "";
+
+    /** Locks a repository for writing, and creates it unless another one is expected there. */
+    BackupRepository create(BackupTarget target, String knownId) {
+        Path folder = target.path();
+        if (folder != null && !isRepository(folder) && !isEmpty(folder)) {
             throw new CannotException(
-                    folder + " has other files than backups. Name a folder that is empty, or not there yet.");
+                    folder + " has other files than backups. Name a folder that is empty or does not exist.");
         }
-        return BackupRepository.open(DiskFolder.open(folder), keys());
+        return target.write(orNone(keys()), InstantSource.system(), Duration.ofSeconds(lockWait), knownId);
     }
 
-    /** To be read; another process may write. */
-    BackupRepository look(Path folder) {
-        if (!Files.isDirectory(folder)) {
-            throw new CannotException("There is no folder " + folder + ".");
-        }
-        if (!isRepository(folder)) {
-            throw new CannotException("There are no backups in " + folder + ".");
-        }
-        return look(folder, keys());
+    /** Locks an existing repository for writing. */
+    BackupRepository change(BackupTarget target) {
+        return change(target, keys(), Duration.ofSeconds(lockWait));
     }
 
-    static BackupRepository look(Path folder, @Nullable KeyProvider keys) {
-        return BackupRepository.open(new ReadOnlyFolder(folder), keys == null ? new GivenKeys(null) : keys);
+    static BackupRepository change(BackupTarget target, @Nullable KeyProvider keys, Duration wait) {
+        try (Folder files = existing(target, "")) {
+            if (!(files instanceof ReadOnlyFolder || files instanceof RemoteFolder)) {
+                throw new CannotException("The backups in " + target
+                        + " are a shipped copy. Change the repository that backup.to names.");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return target.write(orNone(keys), InstantSource.system(), wait, "");
+    }
+
+    /** Opens a repository for reading; another process may write to it. */
+    BackupRepository look(BackupTarget target) {
+        return BackupRepository.open(existing(target, shipped), orNone(keys()));
+    }
+
+    static BackupRepository look(BackupTarget target, @Nullable KeyProvider keys) {
+        return BackupRepository.open(existing(target, ""), orNone(keys));
+    }
+
+    static KeyProvider orNone(@Nullable KeyProvider keys) {
+        return keys == null ? new GivenKeys(null) : keys;
+    }
+
+    private static Folder existing(BackupTarget target, String shipped) {
+        if (target.path() != null && !Files.isDirectory(target.path())) {
+            throw new CannotException("There is no folder " + target + ".");
+        }
+        Folder files = target.read(shipped);
+        try {
+            if (files.list().stream().noneMatch(BackupFile::isStored)) {
+                files.close();
+                throw new CannotException("There are no backups in " + target + ".");
+            }
+            return files;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the repository that an argument names; null if it names a store. */
+    static @Nullable BackupTarget at(StorePlace place) {
+        boolean isOne = place.location() instanceof Location.Local local ? isRepository(local.path()) : place.isSite();
+        try {
+            return isOne ? new BackupTarget(place.text(), RepositoryArguments.class.getClassLoader()) : null;
+        } catch (IllegalArgumentException e) {
+            throw new CannotException("The repository cannot be used: " + e.getMessage() + ".");
+        }
     }
 
     static boolean isRepository(Path folder) {
-        return names(folder).stream().anyMatch(each -> KEPT.matcher(each).matches());
+        return names(folder).stream().anyMatch(BackupFile::isStored);
     }
 
     private static boolean isEmpty(Path folder) {
-        return names(folder).stream().allMatch(each -> each.equals("lock") || each.endsWith(".tmp"));
+        return names(folder).stream()
+                .allMatch(each -> BackupFile.isStored(each)
+                        || each.equals(StoreLayout.LOCK)
+                        || each.equals(StoreLayout.LOST_AND_FOUND)
+                        || each.endsWith(".tmp"));
     }
 
     private static List<String> names(Path folder) {

@@ -12,6 +12,21 @@ import org.jspecify.annotations.Nullable;
 final class Scratch {
     private Scratch() {}
 
+    @FunctionalInterface
+    interface Work {
+        void run(Path folder) throws IOException;
+    }
+
+    /** Passes a private path that does not exist yet, and deletes it afterwards. */
+    static void with(Work work) throws IOException {
+        Path above = Files.createTempDirectory("reknit-restore");
+        try {
+            work.run(above.resolve("restored"));
+        } finally {
+            delete(above);
+        }
+    }
+
     /** Deletes a folder with all that is in it; its owner may have been forbidden to. */
     static void delete(Path folder) throws IOException {
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {

@@ -1,6 +1,6 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.shipping.Site;
+import dev.reknit.runtime.shipping.SiteRepositories;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreLockedException;
@@ -15,6 +15,9 @@ import picocli.CommandLine.Parameters;
 /** Which site a command fetches from, and where to. */
 final class SiteArguments {
     static final String DESCRIPTION = "Where the store is shipped to: a folder, sftp://… or s3://….";
+
+    static final String REPOSITORY =
+            "One of the repositories shipped to a site, from reknit generations; by default the latest.";
 
     /** A standby has the folder for a moment each time that it looks. */
     private static final long LOCKED_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -45,13 +48,32 @@ final class SiteArguments {
     @Nullable
     String backups;
 
+    @Option(names = "--repository", paramLabel = "NAME", description = REPOSITORY)
+    String repository = "";
+
+    @Option(
+            names = "--generation",
+            paramLabel = "NAME",
+            description = "An earlier state of the store, from reknit generations; by default the newest.")
+    @Nullable
+    String generation;
+
     @Option(names = "--json", description = "One JSON object on each line.")
     boolean json;
+
+    Standby standby() {
+        Standby standby = standby(site);
+        standby.useRepository(repository);
+        if (generation != null) {
+            standby.useGeneration(generation);
+        }
+        return standby;
+    }
 
     static Standby standby(String site) {
         ClassLoader loader = SiteArguments.class.getClassLoader();
         try {
-            return new Standby(Site.at(site, loader), loader);
+            return new Standby(SiteRepositories.retrying(site, loader), loader);
         } catch (IllegalArgumentException e) {
             throw new CannotException("The site cannot be used: " + e.getMessage() + ".");
         }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Keeps a folder up to date with a store that is shipped, so that it can be read, and a take-over is quick.",
-            "Looks once a second, until the folder has taken over. Changes nothing at the site."
+            "Polls until the folder has taken over. Changes nothing at the site."
         })
 final class StandbyCommand implements Callable<Integer> {
     @Spec
@@ -36,6 +36,9 @@ final class StandbyCommand implements Callable<Integer> {
     @Option(names = "--once", description = "End when the folder is up to date.")
     private boolean once;
 
+    @Option(names = "--every", paramLabel = "SECONDS", description = "The pause between polls. Default: 1.")
+    private int every = 1;
+
     private long told = -1;
 
     @Override
@@ -43,7 +46,7 @@ final class StandbyCommand implements Callable<Integer> {
         if (arguments.to == null && arguments.backups == null) {
             throw new ParameterException(spec.commandLine(), "Say where to: --to FOLDER, --backups FOLDER, or both");
         }
-        try (Standby standby = SiteArguments.standby(arguments.site)) {
+        try (Standby standby = arguments.standby()) {
             update(standby);
             if (!once) {
                 follow(standby);
@@ -55,7 +58,7 @@ final class StandbyCommand implements Callable<Integer> {
     private void follow(Standby standby) throws IOException {
         String trouble = null;
         while (!Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(Math.max(1, every)));
             if (hasTakenOver()) {
                 return;
             }
@@ -91,7 +94,7 @@ final class StandbyCommand implements Callable<Integer> {
             try (Folder folder = SiteArguments.open(arguments.backups)) {
                 if (!standby.updateBackups(folder) && once) {
                     throw new CannotException(
-                            "No backups were shipped to " + arguments.site + ". Set backup.to at the first place.");
+                            "No backups were shipped to " + arguments.site + ". Set backup.to at the primary.");
                 }
             }
         }

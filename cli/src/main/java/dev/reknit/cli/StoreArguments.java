@@ -22,7 +22,7 @@ class StoreArguments extends KeyArguments {
     @Parameters(
             index = "0",
             paramLabel = "FOLDER",
-            converter = LocationArguments.Store.class,
+            converter = LocationArguments.StoreOrSite.class,
             description =
                     "The folder of the store, or the url of its database, with #NAME behind it if it is not called default.")
     private String place = "reknit-store";

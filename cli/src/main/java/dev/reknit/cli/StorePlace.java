@@ -4,10 +4,13 @@ import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.shipping.SiteProvider;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderLocator;
 import dev.reknit.runtime.store.ReadOnlyFolder;
+import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,14 +19,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Where a store is: in a folder, or at a URL that an extension supports. {@code toString} has no password. */
 record StorePlace(Location location) {
-    /** The names of segments and snapshots. */
-    static final Pattern STORED = Pattern.compile("\\d{20}\\.(log|snapshot)");
 
     StorePlace(String text) {
         this(Locations.parse(text));
@@ -44,13 +44,20 @@ record StorePlace(Location location) {
         return this;
     }
 
+    /** Returns whether this is the URL of a site, which can hold backups but no store. */
+    boolean isSite() {
+        return location instanceof Location.Remote url
+                && Parts.of(SiteProvider.class, StorePlace.class.getClassLoader()).stream()
+                        .anyMatch(each -> each.scheme().equals(url.scheme()));
+    }
+
     /** The store, which has to be there, to be looked at; another process may have it open. */
     Folder look() {
         FolderLocator locator = locator();
         return locator == null ? new ReadOnlyFolder(existing()) : locator.look(text());
     }
 
-    /** Whether there is a store, and no other files. */
+    /** Returns whether there are files of a store, in whatever state. */
     boolean isStore() {
         Path folder = pathIfAny();
         if (folder == null) {
@@ -126,7 +133,7 @@ record StorePlace(Location location) {
                         case "jdbc" ->
                             "reknit.jar alone supports no database. Run the reknit launcher of reknit-distribution.";
                         case "s3", "sftp" ->
-                            "a folder or a jdbc: URL is required. To fetch a shipped store, run: reknit standby SITE --to FOLDER";
+                            "a folder or a jdbc: URL is required. To fetch a shipped store, run: reknit standby SITE --to FOLDER. Backups there need the reknit launcher of reknit-distribution.";
                         default ->
                             "a folder or a URL such as jdbc:postgresql://localhost/shop is required. Put ./ before a folder that has a colon in its name.";
                     });
@@ -153,10 +160,7 @@ record StorePlace(Location location) {
     }
 
     private static boolean isStore(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.anyMatch(
-                    each -> STORED.matcher(each.getFileName().toString()).matches());
-        }
+        return SharedFiles.list(folder).stream().anyMatch(StoreLayout::isData);
     }
 
     /** What is there, and the stores one level below, where the user may have meant one of them. */

@@ -4,14 +4,21 @@ import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.StoreCopy;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +44,44 @@ record StoreRestoration(
      *
      * @param objects empty if it was the whole store
      * @param warnings what may be missing
+     * @param lastCall the time of the newest call in the log, after a point-in-time restore of the whole store
      */
-    record Done(long position, List<String> objects, List<String> warnings) {}
+    record Done(
+            long position,
+            List<String> objects,
+            List<String> warnings,
+            @Nullable Instant lastCall) {}
 
-    Done run(String target, boolean replace, WorkProgress progress) throws IOException {
-        StorePlace place = new StorePlace(target);
-        checkIsFree(place.pathIfAny(), replace);
+    /** Restores into a temporary copy of the destination. */
+    Done rehearse(StorePlace place, boolean replace, WorkProgress progress, Consumer<String> changes)
+            throws IOException {
+        List<Done> done = new ArrayList<>();
+        Scratch.with(scratch -> {
+            boolean exists = replace && place.isStore();
+            if (exists && (object != null || isBehindTheBackups())) {
+                try (Folder from = place.look();
+                        Folder to = DiskFolder.open(scratch)) {
+                    StoreCopy.make(from, to);
+                }
+            }
+            done.add(run(new StorePlace(scratch), replace, progress));
+            changes.accept(
+                    !exists
+                            ? "create a store in " + place
+                            : (object == null ? "replace the store in " : "replace these objects in ") + place);
+        });
+        return done.get(0);
+    }
+
+    private @Nullable Instant lastCall(Folder folder) {
+        LongAccumulator millis = new LongAccumulator(Math::max, 0);
+        try (StoreView store = StoreView.of(folder, keys)) {
+            store.read(store.first(), (position, type, data) -> millis.accumulate(RecordType.millis(type, data)));
+        }
+        return millis.get() == 0 ? null : Instant.ofEpochMilli(millis.get());
+    }
+
+    Done run(StorePlace place, boolean replace, WorkProgress progress) throws IOException {
         List<String> warnings = new ArrayList<>();
         try (Folder folder = progress.of(place.create(), PASSES * backup.bytes())) {
             if (object == null
@@ -57,7 +96,7 @@ record StoreRestoration(
             Findings found = Findings.of(folder, keys);
             if (found.isDamaged()) {
                 throw new CannotException("What was restored is damaged: "
-                        + found.damage().get(0) + ". Try an earlier backup; which there are, says: reknit backups");
+                        + found.damage().get(0) + ". Try an earlier backup; to list them, run: reknit backups");
             }
             restore.uncertain()
                     .forEach(
@@ -67,7 +106,8 @@ record StoreRestoration(
             return new Done(
                     found.verification().last(),
                     objects.stream().map(Texts::object).toList(),
-                    warnings);
+                    warnings,
+                    at != null && object == null && found.unknown() == null ? lastCall(folder) : null);
         }
     }
 
@@ -86,13 +126,15 @@ record StoreRestoration(
     }
 
     /** A folder with other things than a store is never emptied. */
-    private static void checkIsFree(@Nullable Path folder, boolean replace) throws IOException {
+    static void checkIsFree(@Nullable Path folder, boolean replace) throws IOException {
         if (folder == null || !Files.exists(folder)) {
             return;
         }
         boolean isStore = new StorePlace(folder).isStore();
         try (var files = Files.list(folder)) {
-            if (files.anyMatch(each -> !each.endsWith("lock") && !each.endsWith("restore.tmp"))
+            if (files.anyMatch(each -> isStore
+                            || !(each.endsWith(StoreLayout.LOST_AND_FOUND)
+                                    || StoreLayout.isOwn("" + each.getFileName())))
                     && !(isStore && replace)) {
                 throw new CannotException("There is something in " + folder
                         + ". Name a folder that is empty, or not there yet" + (isStore ? ", or give --replace." : "."));

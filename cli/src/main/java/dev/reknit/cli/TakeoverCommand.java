@@ -1,6 +1,8 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.shipping.Standby;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Spec;
         name = "takeover",
         mixinStandardHelpOptions = true,
         description = {
-            "Makes this place the first: fetches a store that was shipped, verifies it, and shuts out the place that shipped it.",
+            "Makes this site the primary: fetches a shipped store, verifies it, and fences the previous primary.",
             "If it is interrupted, run it again."
         })
 final class TakeoverCommand implements Callable<Integer> {
@@ -50,14 +52,14 @@ final class TakeoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--dry-run",
-            description = "A drill: go the way in a scratch folder, beside --to if that is given, and shut nobody out.")
+            description = "A drill: uses a temporary folder, beside --to if that is given, and fences nobody.")
     private boolean dryRun;
 
     @Option(
             names = "--compare",
             paramLabel = "FOLDER",
             converter = LocationArguments.Store.class,
-            description = "The store of the first place, to count what is lost.")
+            description = "The store of the primary, to count what is lost.")
     private @Nullable String first;
 
     @Option(
@@ -70,7 +72,7 @@ final class TakeoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--as-is",
-            description = "The site is lost, too: go on with what the standby in --to has. Nobody is shut out.")
+            description = "The site is lost, too: go on with what the standby in --to has. Nobody is fenced.")
     private boolean asIs;
 
     private final Map<String, Object> facts = new LinkedHashMap<>();
@@ -85,7 +87,7 @@ final class TakeoverCommand implements Callable<Integer> {
         if (asIs) {
             return goOnAsItIs();
         }
-        try (Standby standby = SiteArguments.standby(arguments.site)) {
+        try (Standby standby = arguments.standby()) {
             if (quorum != null) {
                 standby.useQuorum(quorum.equals("none") ? "" : quorum);
             }
@@ -127,7 +129,7 @@ final class TakeoverCommand implements Callable<Integer> {
                             arguments.json
                                     ? Json.of(Map.of("position", position))
                                     : "Took over at position " + position
-                                            + ". Nobody is shut out: see that the first place stays down, and ship to an empty place.");
+                                            + ". Nobody is fenced: see that the primary stays down, and ship to an empty place.");
             return 0;
         }
     }
@@ -175,7 +177,7 @@ final class TakeoverCommand implements Callable<Integer> {
                 lines.add("The quorum answers. A take-over also waits for its lease of "
                         + WorkProgress.time(lease.toNanos()) + " to run out.");
             }
-            checkBackups(standby, scratch.resolve("backups"));
+            checkBackups();
         } finally {
             Scratch.delete(scratch);
         }
@@ -189,23 +191,29 @@ final class TakeoverCommand implements Callable<Integer> {
                 : Files.createTempDirectory("reknit-drill");
     }
 
-    private void checkBackups(Standby standby, Path path) throws IOException {
+    private void checkBackups() {
         if (arguments.backups == null) {
             return;
         }
-        try (Folder folder = DiskFolder.open(path)) {
-            if (!standby.updateBackups(folder)) {
-                throw new CannotException("No backups were shipped. Set backup.to at the first place.");
-            }
-        }
-        try (BackupRepository backups = RepositoryArguments.look(path, keys.keys())) {
+        Folder shipped = new BackupTarget(arguments.site, getClass().getClassLoader()).read(arguments.repository);
+        try (BackupRepository backups = BackupRepository.open(shipped, RepositoryArguments.orNone(keys.keys()))) {
             List<String> damage = backups.verify();
             if (!damage.isEmpty()) {
                 throw new CannotException(
-                        "The backups are damaged: " + damage.get(0) + ". Repair them at the first place.");
+                        "The backups are damaged: " + damage.get(0) + ". Repair them at the primary.");
             }
-            facts.put("backups", backups.backups().size());
-            lines.add("Backups that are whole: " + backups.backups().size() + ".");
+            List<Backup> complete = backups.backups().stream()
+                    .filter(each -> each.missed().isEmpty())
+                    .toList();
+            if (complete.isEmpty()) {
+                throw new CannotException("No complete backup was shipped. Set backup.to at the primary.");
+            }
+            Instant newest = complete.get(complete.size() - 1).ended();
+            Duration age = Duration.between(newest, Instant.now());
+            facts.put("backups", complete.size());
+            facts.put("backupAgeMillis", age.toMillis());
+            lines.add("Backups that are whole: " + complete.size() + ". The newest is of " + newest + ", "
+                    + WorkProgress.time(Math.max(0, age.toNanos())) + " ago.");
         }
     }
 
@@ -214,7 +222,7 @@ final class TakeoverCommand implements Callable<Integer> {
         if (found.isDamaged()) {
             throw new CannotException(
                     "What was shipped is damaged: " + found.damage().get(0)
-                            + ". Repair the first place. If that is gone, delete the file standby in the folder of --to, and see: reknit repair");
+                            + ". Repair the primary. If that is gone, choose an earlier --generation, or delete the file standby in the folder of --to, and see: reknit repair");
         }
         if (found.unknown() != null) {
             throw new CannotException("What was shipped cannot be verified. " + found.unknown());

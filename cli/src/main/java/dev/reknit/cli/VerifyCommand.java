@@ -1,6 +1,7 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadOnlyFolder;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Checks every byte of a store, and whether each checkpoint is there and each object can be recovered. The last two, and what somebody"
                     + " altered, are found in an encrypted store only with its keys.",
-            "Ends with 1 if it is damaged. Changes nothing; the store may be in use. A folder of backups is verified, too."
+            "Ends with 1 if it is damaged. Changes nothing; the store may be in use. It also verifies a backup repository."
         })
 final class VerifyCommand implements Callable<Integer> {
 
@@ -44,8 +45,8 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "TARGET",
-            description = "A folder with backups of the store: says what they can mend.")
-    private @Nullable Path from;
+            description = "A repository with backups of the store: shows which files they can repair.")
+    private @Nullable BackupTarget from;
 
     @Option(names = "--json", description = "One JSON object.")
     private boolean json;
@@ -53,11 +54,11 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         StorePlace place = arguments.place();
-        Path path = place.pathIfAny();
-        GoodCopies.refuseReplica(path);
-        if (path != null && RepositoryArguments.isRepository(path)) {
-            return verifiedBackups(path);
+        BackupTarget repository = RepositoryArguments.at(place);
+        if (repository != null) {
+            return verifiedBackups(repository);
         }
+        GoodCopies.refuseReplica(place.pathIfAny());
         Collection<StorePlace> objects = place.objects().values();
         int code = 0;
         for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
@@ -67,7 +68,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     /** A folder of backups has no log; each piece of each backup is read. */
-    private int verifiedBackups(Path folder) {
+    private int verifiedBackups(BackupTarget folder) {
         PrintWriter out = spec.commandLine().getOut();
         try (BackupRepository backups = RepositoryArguments.look(folder, arguments.keys())) {
             int count = backups.backups().size();
@@ -120,7 +121,7 @@ final class VerifyCommand implements Callable<Integer> {
         return found.isDamaged() ? Reknit.FOUND : 0;
     }
 
-    private Map<String, Long> mendable(StorePlace place, Path target, Findings found) throws IOException {
+    private Map<String, Long> mendable(StorePlace place, BackupTarget target, Findings found) throws IOException {
         Path path = place.pathIfAny();
         try (Folder folder = path == null ? place.look() : new ReadOnlyFolder(path.toRealPath());
                 BackupRepository backups = RepositoryArguments.look(target, arguments.keys())) {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -113,16 +112,18 @@ class BackupTest {
     @EnabledOnOs(OS.LINUX)
     void badBackups_pushOutNoGoodOnesAndDeleteNothingThatTheyMissed() throws IOException {
         Shelf.run("backup", data, "--to", target);
-        Path odd = Files.createFile(Path.of(URI.create(data.toUri() + "%FF")));
+        Shelf.fill(data.resolve("store"));
+        Path odd = data.resolve("store/00000000000000000099.log");
+        Files.createFile(odd);
         assertThat(Shelf.run("backup", data, "--to", target, "--keep", "1 latest")
                         .out())
                 .contains("cannot be read")
                 .doesNotContain("deleted");
         assertThat(Shelf.run("backups", target).out()).contains("INCOMPLETE");
-        Files.move(odd, data.resolve("readable now"));
+        Files.move(odd, data.resolve("store/readable now"));
         assertThat(Shelf.run("restore", target, "--to", data, "--replace").code())
                 .isEqualTo(1);
-        assertThat(data.resolve("readable now")).exists();
+        assertThat(data.resolve("store/readable now")).exists();
         Files.delete(data.resolve("reports/may"));
         Shelf.run("backup", data, "--to", target, "--keep", "1 latest");
         assertThat(Shelf.run("restore", target, "reports/may", "--verify", "--backup", "2")
@@ -159,7 +160,7 @@ class BackupTest {
                 .contains(": 3 files, ");
         assertThat(Shelf.run("restore", target, "--verify", "--of", "data", "--at", "1999-12-31")
                         .err())
-                .contains("There is no such backup. Which there are, says: reknit backups ");
+                .contains("There is no such backup. To list them, run: reknit backups ");
     }
 
     @Test

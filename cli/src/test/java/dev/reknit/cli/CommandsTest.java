@@ -299,7 +299,8 @@ class CommandsTest {
                                 2,
                                 "",
                                 "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, doubts,"
-                                        + " verify, repair, copy, backup, backups, restore, forget, standby, takeover, stranded, quorum, export,"
+                                        + " verify, repair, copy, backup, backups, files, restore, forget, init, rekey, standby,"
+                                        + " takeover, generations, stranded, quorum, export,"
                                         + " status, reliability, top, events, breaker, cluster, checkpoint, generate-completion.\nMore: reknit --help\n"));
         assertThat(Shelf.run().err()).contains("Usage: reknit");
         assertThat(Shelf.run("list").err())

@@ -77,12 +77,12 @@ class ForgetTest {
                 .isEqualTo(new Shelf.Said(
                         3,
                         "",
-                        "reknit: There is no backup second in " + target + ". Which there are, says: reknit backups "
+                        "reknit: There is no backup second in " + target + ". To list them, run: reknit backups "
                                 + target + "\n"));
         assertThat(Shelf.run("forget", data, 1).err()).isEqualTo("reknit: There are no backups in " + data + ".\n");
         assertThat(Shelf.run("forget", above.resolve("none"), 1).err()).contains("There is no folder ");
         try (DiskFolder inUse = DiskFolder.open(target)) {
-            assertThat(Shelf.run("forget", target, 1).code()).isEqualTo(3);
+            assertThat(Shelf.run("forget", target, 1, "--lock-wait", 0).code()).isEqualTo(3);
         }
         assertThat(Shelf.run("verify", target).out()).startsWith("2 backups\n");
     }

@@ -2,6 +2,7 @@ package dev.reknit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.durable.BackupTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ class LocationArgumentsTest {
                                         && option.longestName().equals("--of"))))
                 .hasSizeGreaterThan(30)
                 .allMatch(each -> each.type() == Path.class
+                        || each.type() == BackupTarget.class
                         || Stream.of(each.converters())
                                 .anyMatch(converter -> converter.getClass().getNestHost() == LocationArguments.class));
     }

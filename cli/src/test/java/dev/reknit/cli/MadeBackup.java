@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.store.KeyRing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,8 +23,8 @@ final class MadeBackup {
         Path target = Path.of(arguments.get(arguments.indexOf("--to") + 1));
         int key = arguments.indexOf("--key-file");
         List<String> keys = key < 0 ? List.of() : arguments.subList(key, key + 2);
-        try (BackupRepository backups =
-                RepositoryArguments.look(target, key < 0 ? null : KeyRing.ofFile(Path.of(keys.get(1))))) {
+        try (BackupRepository backups = RepositoryArguments.look(
+                new BackupTarget(target.toString(), null), key < 0 ? null : KeyRing.ofFile(Path.of(keys.get(1))))) {
             Backup backup = backups.backups().get(backups.backups().size() - 1);
             Path scratch = Files.createTempDirectory("restored");
             try {

@@ -12,19 +12,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Stream;
 
 /**
  * {@code FolderBackupBenchmark REKNIT_JAR ROUNDS FOLDER...}: a first backup and an incremental one of a copy of some folders, by {@code reknit}, restic and
  * borg, each a process with its defaults, and encrypted, since restic always is. Before the second, one file in a hundred gets some bytes in its middle, and so does the
- * largest. Files are in memory; making a repository is not timed. Prints medians.
+ * largest. Files are in memory; making a repository is not timed. Then 4,000 small files are restored. Prints medians.
  */
 public final class FolderBackupBenchmark {
     private final Path above = Scratch.folder().toAbsolutePath();
     private final Map<String, List<Double>> figures = new HashMap<>();
 
     /** Commands, with a blank between their words. */
-    private record Tool(String name, List<String> program, String begin, String backUp) {}
+    private record Tool(String name, List<String> program, String begin, String measured) {}
 
     private FolderBackupBenchmark() throws IOException {}
 
@@ -35,7 +36,7 @@ public final class FolderBackupBenchmark {
                 "-jar",
                 Path.of(arguments[0]).toAbsolutePath().toString());
         List<Tool> tools = List.of(
-                new Tool("reknit", reknit, "--version", "backup data --to reknit --key-variable BACKUP_KEY"),
+                new Tool("reknit", reknit, "init reknit", "backup data --to reknit --key-variable BACKUP_KEY"),
                 new Tool("restic", List.of("restic"), "init -r restic", "backup -r restic data"),
                 new Tool("borg", List.of("borg"), "init -e repokey borg", "create borg::{now:%H%M%S%f} data"));
         FolderBackupBenchmark benchmark = new FolderBackupBenchmark();
@@ -49,6 +50,7 @@ public final class FolderBackupBenchmark {
             benchmark.run(reknit, "restore reknit --to again --key-variable BACKUP_KEY");
             benchmark.run(List.of("diff"), "-r data again");
             benchmark.print(tools);
+            benchmark.restoreSmallFiles(reknit, Integer.parseInt(arguments[1]));
         } finally {
             Scratch.delete(benchmark.above);
         }
@@ -80,6 +82,32 @@ public final class FolderBackupBenchmark {
         }
     }
 
+    private void restoreSmallFiles(List<String> reknit, int rounds) throws IOException, InterruptedException {
+        Random random = new Random(1);
+        for (int i = 0; i < 4_000; i++) {
+            byte[] bytes = new byte[1 + random.nextInt(4_000)];
+            random.nextBytes(bytes);
+            Files.write(
+                    Files.createDirectories(above.resolve("small/" + i % 20)).resolve("" + i), bytes);
+        }
+        run(reknit, "backup small --to reknit --key-variable BACKUP_KEY");
+        run(List.of("restic"), "backup -r restic small");
+        List<Tool> tools = List.of(
+                new Tool("reknit", reknit, "", "restore reknit --of small --to restored --key-variable BACKUP_KEY"),
+                new Tool("restic", List.of("restic"), "", "restore -r restic latest --target restored"));
+        for (int round = 0; round < rounds; round++) {
+            for (Tool each : tools) {
+                measure(each, "restore");
+                Files.move(above.resolve("restored"), above.resolve("restored-" + each.name() + round));
+            }
+        }
+        tools.forEach(each -> System.out.printf(
+                Locale.ROOT,
+                "%s restores 4,000 small files in %.2f s%n",
+                each.name(),
+                median(values(each, "restore"))));
+    }
+
     private static void change(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int half = bytes.length / 2;
@@ -93,7 +121,7 @@ public final class FolderBackupBenchmark {
     private void measure(Tool tool, String which) throws IOException, InterruptedException {
         run(List.of("sync"), "-f data");
         long begun = System.nanoTime();
-        run(tool.program(), tool.backUp());
+        run(tool.program(), tool.measured());
         values(tool, which).add((System.nanoTime() - begun) / 1e9);
         values(tool, which + " size").add(megabytes(tool.name()));
     }
@@ -112,6 +140,8 @@ public final class FolderBackupBenchmark {
                         "benchmark",
                         "BORG_PASSPHRASE",
                         "benchmark",
+                        "XDG_STATE_HOME",
+                        caches,
                         "RESTIC_CACHE_DIR",
                         caches,
                         "BORG_BASE_DIR",

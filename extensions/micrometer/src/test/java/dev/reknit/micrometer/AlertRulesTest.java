@@ -115,6 +115,7 @@ class AlertRulesTest {
         MeterSet set = new MeterSet(Reknit.metrics(), "orders");
         set.gauge(Catalogue.STORE_ENDED, () -> broken);
         set.gauge(Catalogue.BACKUP_AGE, () -> broken * 100_000L);
+        set.gauge(Catalogue.BACKUP_OFFSITE_AGE, () -> broken * 100_000L);
         set.gauge(Catalogue.CLUSTER_QUORUM, () -> 1 - broken);
         set.gauge(Catalogue.CLUSTER_STOPPED, () -> broken);
         set.gauge(Catalogue.CLUSTER_MEMBERS, () -> broken, "unreachable");

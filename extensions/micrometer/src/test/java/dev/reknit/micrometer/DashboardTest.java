@@ -58,6 +58,8 @@ class DashboardTest {
                     .set(Map.of(
                             "reknit.store.shipped.folder",
                             folder.resolve("north").toString(),
+                            "reknit.store.shipped.backup.to",
+                            folder.resolve("backups").toString(),
                             "reknit.store.shipped.ship.to",
                             folder.resolve("south").toString()));
             Stores.of(Environment.current()).named("shipped");

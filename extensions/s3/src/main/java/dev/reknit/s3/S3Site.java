@@ -11,9 +11,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -28,16 +30,20 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * A site below a prefix of a bucket. The address names endpoint, region and credentials; nothing is looked for
- * elsewhere, so no other host is ever asked. The server has to honour {@code If-None-Match} when an object is put.
+ * A site below a prefix of a bucket. The address names endpoint, region and credentials. No other host is
+ * contacted, unless it chooses a credentials provider that does so.
+ *
+ * <p> The server has to honour {@code If-None-Match} when an object is put.
  */
 final class S3Site implements Site {
     static final String ENDPOINT = "endpoint";
     static final String REGION = "region";
+    static final String PROVIDER = "credentialsProvider";
     static final String CREDENTIALS = "credentials";
 
     private static final int FORBIDDEN = 403;
     private static final int PRECONDITION_FAILED = 412;
+    private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** A socket's timeout does not end a write that hangs. */
@@ -59,12 +65,11 @@ final class S3Site implements Site {
                     "the endpoint is no url of a server; allowed: https://HOST[:PORT], or http://…");
         }
         Region region = Region.of(address.required(REGION, "us-east-1"));
-        Path file = address.file(CREDENTIALS);
-        AwsCredentials unused = credentials(file);
+
         client = S3Client.builder()
                 .endpointOverride(URI.create(endpoint))
                 .region(region)
-                .credentialsProvider(() -> credentials(file))
+                .credentialsProvider(provider(address))
                 .defaultsMode(DefaultsMode.STANDARD)
                 .overrideConfiguration(all ->
                         all.defaultProfileFile(ProfileFile.aggregator().build()).apiCallAttemptTimeout(LONGEST_REQUEST))
@@ -79,6 +84,20 @@ final class S3Site implements Site {
                 .build();
     }
 
+    private static AwsCredentialsProvider provider(SiteAddress address) {
+        Path file = address.file(CREDENTIALS);
+        String name = address.parameters().get(PROVIDER);
+        if (name == null) {
+            AwsCredentials unused = credentials(file);
+            return () -> credentials(file);
+        }
+        if (file != null) {
+            throw new IllegalArgumentException(
+                    "the address has both " + CREDENTIALS + " and " + PROVIDER + "; remove one");
+        }
+        return CredentialsProviders.named(name);
+    }
+
     /** Read for each request, so that they can be exchanged while the program runs. */
     private static AwsCredentials credentials(@Nullable Path file) {
         Map<String, String> values = file == null ? System.getenv() : values(file);
@@ -88,7 +107,9 @@ final class S3Site implements Site {
         if (id.isEmpty() || secret.isEmpty()) {
             throw new IllegalArgumentException(
                     "there are no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in "
-                            + (file == null ? "the environment, or in a file: &credentials=FILE" : file));
+                            + (file == null
+                                    ? "the environment, or in a file: &credentials=FILE; or use an IAM role: &credentialsProvider=default"
+                                    : file));
         }
         return session.isEmpty()
                 ? AwsBasicCredentials.create(id, secret)
@@ -128,28 +149,54 @@ final class S3Site implements Site {
     }
 
     @Override
-    public byte @Nullable [] read(String name) throws IOException {
+    public void replace(String name, byte[] bytes) throws IOException {
         try {
-            return client.getObjectAsBytes(get -> get.bucket(bucket).key(prefix + name))
-                    .asByteArrayUnsafe();
-        } catch (NoSuchKeyException none) {
-            return null;
+            client.putObject(put -> put.bucket(bucket).key(prefix + name), RequestBody.fromBytes(bytes));
         } catch (SdkException e) {
             throw failed(e);
         }
     }
 
     @Override
+    public byte @Nullable [] read(String name) throws IOException {
+        return get(name, null);
+    }
+
+    @Override
+    public byte @Nullable [] readRange(String name, long offset, int length) throws IOException {
+        return get(name, "bytes=" + offset + "-" + (offset + length - 1));
+    }
+
+    private byte @Nullable [] get(String name, @Nullable String range) throws IOException {
+        try {
+            return client.getObjectAsBytes(
+                            get -> get.bucket(bucket).key(prefix + name).range(range))
+                    .asByteArrayUnsafe();
+        } catch (NoSuchKeyException none) {
+            return null;
+        } catch (SdkException e) {
+            if (status(e) == RANGE_NOT_SATISFIABLE) {
+                return new byte[0];
+            }
+            throw failed(e);
+        }
+    }
+
+    @Override
     public List<String> list() throws IOException {
+        return List.copyOf(sizes().keySet());
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
         try {
             return client
                     .listObjectsV2Paginator(
                             list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
                     .contents()
                     .stream()
-                    .map(each -> each.key().substring(prefix.length()))
-                    .filter(each -> !each.isEmpty())
-                    .toList();
+                    .filter(each -> !each.key().equals(prefix))
+                    .collect(Collectors.toMap(each -> each.key().substring(prefix.length()), each -> each.size()));
         } catch (SdkException e) {
             throw failed(e);
         }

@@ -21,7 +21,7 @@ public final class S3SiteProvider implements SiteProvider {
 
     @Override
     public List<String> parameters() {
-        return List.of(S3Site.ENDPOINT, S3Site.REGION, S3Site.CREDENTIALS);
+        return List.of(S3Site.ENDPOINT, S3Site.REGION, S3Site.CREDENTIALS, S3Site.PROVIDER);
     }
 
     @Override

@@ -7,13 +7,17 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.sshd.sftp.client.SftpClient;
 import org.apache.sshd.sftp.client.SftpClient.OpenMode;
 import org.apache.sshd.sftp.client.extensions.openssh.OpenSSHFsyncExtension;
+import org.apache.sshd.sftp.client.extensions.openssh.OpenSSHPosixRenameExtension;
 import org.apache.sshd.sftp.common.SftpConstants;
 import org.apache.sshd.sftp.common.SftpException;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SftpSite implements Site {
     private static final int OWNER_ONLY = 0700;
+
+    /** Below the packet limit of the client; servers may return less. */
+    private static final int LARGEST_READ = 128 << 10;
 
     private final SiteAddress address;
     private final String folder;
@@ -61,10 +68,7 @@ final class SftpSite implements Site {
         String unfinished = Site.unfinished(name);
         try {
             run(sftp -> {
-                try (OutputStream out = sftp.write(folder + unfinished)) {
-                    out.write(bytes);
-                }
-                force(sftp, folder + unfinished);
+                write(sftp, folder + unfinished, bytes);
                 sftp.rename(folder + unfinished, folder + name);
                 return true;
             });
@@ -80,6 +84,31 @@ final class SftpSite implements Site {
             force(sftp, folder + name);
             return true;
         });
+    }
+
+    /** Atomic on servers with OpenSSH's extension for it. */
+    @Override
+    public void replace(String name, byte[] bytes) throws IOException {
+        boolean isReplaced = run(sftp -> {
+            OpenSSHPosixRenameExtension rename = sftp.getExtension(OpenSSHPosixRenameExtension.class);
+            if (rename.isSupported()) {
+                String unfinished = folder + Site.unfinished(name);
+                write(sftp, unfinished, bytes);
+                rename.posixRename(unfinished, folder + name);
+                force(sftp, folder + name);
+            }
+            return rename.isSupported();
+        });
+        if (!isReplaced) {
+            Site.super.replace(name, bytes);
+        }
+    }
+
+    private static void write(SftpClient sftp, String path, byte[] bytes) throws IOException {
+        try (OutputStream out = sftp.write(path)) {
+            out.write(bytes);
+        }
+        force(sftp, path);
     }
 
     private static void force(SftpClient sftp, String path) throws IOException {
@@ -106,11 +135,38 @@ final class SftpSite implements Site {
     }
 
     @Override
+    public byte @Nullable [] readRange(String name, long offset, int length) throws IOException {
+        return ifThere(sftp -> {
+                    try (SftpClient.CloseableHandle file = sftp.open(folder + name, OpenMode.Read)) {
+                        byte[] bytes = new byte[length];
+                        int filled = 0;
+                        while (filled < length) {
+                            int read = sftp.read(
+                                    file, offset + filled, bytes, filled, Math.min(length - filled, LARGEST_READ));
+                            if (read <= 0) {
+                                return Arrays.copyOf(bytes, filled);
+                            }
+                            filled += read;
+                        }
+                        return bytes;
+                    }
+                })
+                .orElse(null);
+    }
+
+    @Override
     public List<String> list() throws IOException {
+        return List.copyOf(sizes().keySet());
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
         return ifThere(sftp -> sftp.readEntries(folder)).orElse(List.of()).stream()
-                .map(SftpClient.DirEntry::getFilename)
-                .filter(each -> !each.startsWith("."))
-                .toList();
+                .filter(each -> !each.getFilename().startsWith("."))
+                .collect(Collectors.toMap(
+                        SftpClient.DirEntry::getFilename,
+                        each -> each.getAttributes().getSize(),
+                        (one, again) -> again));
     }
 
     @Override

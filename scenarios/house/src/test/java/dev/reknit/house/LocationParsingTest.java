@@ -38,12 +38,9 @@ class LocationParsingTest {
             S3Site URI.create endpoint
             SiteAddress new URI text
             # Stored data, and names inside a backup or database.
-            BackupRepository Path.of path
-            BackupRepository Path.of wanted
-            FolderRestore getPath entry.target
+            FileNames Path.of URI.create
+            FileNames Path.of text
             JdbcFolderView new File pieces
-            RestoreCommand Path.of backup.source
-            RestoreCommand Path.of path
             Values File::new
             Values URI::create
             """;

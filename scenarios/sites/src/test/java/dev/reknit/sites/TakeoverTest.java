@@ -334,18 +334,20 @@ class TakeoverTest {
         assertThat(takeOver(3)).contains("--key-file");
         assertThat(takeOver(0, "--dry-run", "--key-file", keys, "--backups", at("fetched")))
                 .contains("Backups that are whole: 1.");
+        reknit(0, "standby", at("site"), "--backups", at("fetched"), "--once");
         takeOver(0, "--key-file", keys);
         Program second = start("second", "encryption=file:" + keys, "backup.to=" + at("new"), "backup.atEnd=on");
         ledger(second).book("more");
         second.close();
-        assertThat(second.notices)
-                .anyMatch(each -> each.contains("code=SHIPPING_BACKUPS_FAILED") && each.contains("another folder"));
-        reknit(0, "standby", at("site"), "--backups", at("fetched"), "--once");
+        assertThat(second.notices).isEmpty();
+        assertThat(reknit(3, "standby", at("site"), "--backups", at("fetched"), "--once"))
+                .contains("another repository");
+        reknit(0, "standby", at("site"), "--backups", at("newer"), "--once");
         reknit(0, "restore", at("fetched"), "--to", at("restored"), "--key-file", keys);
         assertThat(ledger(start("restored", "encryption=file:" + keys, "ship.to=" + at("another")))
                         .entries())
                 .containsExactly("confidential");
-        reknit(0, "restore", at("new"), "--to", at("later"), "--key-file", keys);
+        reknit(0, "restore", at("newer"), "--to", at("later"), "--key-file", keys);
         assertThat(ledger(start("later", "encryption=file:" + keys, "ship.to=" + at("third")))
                         .entries())
                 .containsExactly("confidential", "more");

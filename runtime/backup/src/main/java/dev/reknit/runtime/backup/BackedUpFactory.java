@@ -13,6 +13,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.internal.Redaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * The service that has files put back when a method fails.
@@ -39,6 +40,16 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
         if (context.method().annotation(Hedge.class) != null) {
             throw new IllegalArgumentException(
                     "BackedUp cannot go with Hedge: two attempts would write the same files; take one of the two off");
+        }
+        for (String each : annotation.exclude()) {
+            try {
+                var unused = Exclusions.matching(List.of(each));
+            } catch (PatternSyntaxException e) {
+                Violation.refuseAny(
+                        List.of(new Violation("exclude", '"' + each + '"', "a glob pattern such as *.tmp")),
+                        "BackedUp",
+                        "");
+            }
         }
         return new BackedUpPolicy(annotation);
     }

@@ -190,7 +190,9 @@ final class BackedUpLayer implements Layer {
                     FileSavepoint savepoint = open(each);
                     savepoints.add(savepoint);
                     IoThread.call(() -> {
-                        savepoint.take(fix -> report(StoreCode.FILE_ROLLBACK_MISSED, each, fix));
+                        savepoint.take(
+                                List.of(annotation.exclude()),
+                                fix -> report(StoreCode.FILE_ROLLBACK_MISSED, each, fix));
                         return true;
                     });
                 }

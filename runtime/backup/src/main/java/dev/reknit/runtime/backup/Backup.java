@@ -1,37 +1,33 @@
 package dev.reknit.runtime.backup;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.File;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A backup that is in a repository.
+ * A backup in a repository.
  *
- * @param number rises from one backup to the next, from 1
- * @param name given by the user; empty if there is none
- * @param source what was backed up: the path of a folder, or where a store is
- * @param isStore whether that is a store of durable objects
- * @param kind which files were read for it
- * @param begun when it was begun
- * @param ended when it had all; nothing that is later is in it
- * @param position the last position of a store's log that is in it; 0 for other folders
- * @param files how many files, folders and links it has
- * @param bytes how long these files are
- * @param read how many of these bytes were read for it
- * @param stored how many bytes the repository grew by it
- * @param excluded the patterns of what was left out
- * @param missed the paths of files that could not be read, and of folders of which not all could; empty if it is complete
+ * @param number ascending from 1, and never reused
+ * @param name protects it from retention; empty if it has none
+ * @param source the path of the folder or the location of the store. A different folder or store at the same path, such
+ *     as that of another host, has {@code #} and its id appended
+ * @param isStore whether the source is a store of durable objects
+ * @param kind which files were read
+ * @param begun the start; everything acknowledged before is included
+ * @param ended the end; nothing later is included
+ * @param position the last position of a store's log; 0 for other folders
+ * @param files the number of files, folders and links
+ * @param bytes the total size of the files
+ * @param read the bytes that were read from the source
+ * @param stored the bytes by which the repository grew
+ * @param excluded the patterns of excluded paths
+ * @param missed the paths that could not be read, and the damaged or missing files of a store; empty if it is complete
  */
 public record Backup(
         long number,
@@ -49,9 +45,7 @@ public record Backup(
         List<String> excluded,
         List<String> missed) {
 
-    private static final int FORMAT = 2;
-
-    /** One that has everything. */
+    /** Describes a complete backup without exclusions. */
     public Backup(
             long number,
             String name,
@@ -70,46 +64,7 @@ public record Backup(
                 List.of());
     }
 
-    /**
-     * A backup with its list of files.
-     *
-     * @param isFinished whether the list has all files; the next backup goes on with one that does not
-     * @param list the pieces of the list of files
-     * @param rest the end of that list, which is in no piece
-     */
-    record Manifest(Backup backup, boolean isFinished, List<PieceId> list, byte[] rest) {
-        byte[] bytes() throws IOException {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            DataOutputStream out = new DataOutputStream(bytes);
-            out.writeByte(FORMAT);
-            out.writeBoolean(isFinished);
-            backup.write(out);
-            out.writeInt(list.size());
-            ByteBuffer id = ByteBuffer.allocate(PieceId.BYTES);
-            for (PieceId each : list) {
-                each.write(id.clear());
-                out.write(id.array());
-            }
-            out.write(rest);
-            return bytes.toByteArray();
-        }
-
-        static Manifest read(long number, ByteBuffer record) throws IOException {
-            byte[] bytes = new byte[record.remaining()];
-            record.get(bytes);
-            DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-            int format = in.readByte();
-            if (format < 1 || format > FORMAT) {
-                throw new IOException(
-                        "it has form " + format + ", and this program reads form " + FORMAT + ": use a newer Reknit");
-            }
-            boolean isFinished = in.readBoolean();
-            Backup backup = Backup.read(number, format, in);
-            return new Manifest(backup, isFinished, Entry.pieces(in), in.readAllBytes());
-        }
-    }
-
-    private void write(DataOutputStream out) throws IOException {
+    void write(DataOutputStream out) throws IOException {
         Entry.write(out, name);
         Entry.write(out, source);
         out.writeBoolean(isStore);
@@ -127,7 +82,7 @@ public record Backup(
         }
     }
 
-    private static Backup read(long number, int format, DataInputStream in) throws IOException {
+    static Backup read(long number, int format, DataInputStream in) throws IOException {
         return new Backup(
                 number,
                 Entry.text(in),
@@ -153,12 +108,38 @@ public record Backup(
         return List.copyOf(texts);
     }
 
-    /** Whether a path from its folder is one of which it tells nothing, since it was left out or could not be read. */
-    Predicate<Path> unknown() {
+    /** Returns whether a store was already damaged when it was backed up. {@link #missed} names the files. */
+    public boolean hasDamagedStore() {
+        return missed.stream().map(FileNames::last).anyMatch(StoreLayout::isData);
+    }
+
+    /** Matches the paths that this backup knows nothing about, because they were excluded or unreadable. */
+    Predicate<String> unknown() {
         Set<String> paths = Set.copyOf(missed);
-        return Exclusions.matching(excluded)
-                .or(path -> paths.contains(path.toString().replace(File.separatorChar, '/'))
-                        || paths.contains(Objects.toString(path.getParent(), "").replace(File.separatorChar, '/')));
+        return Exclusions.matching(excluded).or(path -> paths.contains(path) || paths.contains(FileNames.parent(path)));
+    }
+
+    /** Describes a store within this folder as if it had been backed up alone. */
+    Backup ofStore(String path, long storePosition) {
+        List<String> own = missed.stream()
+                .filter(each -> FileNames.parent(each).equals(path))
+                .map(FileNames::last)
+                .toList();
+        return new Backup(
+                number,
+                name,
+                Origin.below(source, path),
+                true,
+                kind,
+                begun,
+                ended,
+                storePosition,
+                files,
+                bytes,
+                read,
+                stored,
+                List.of(),
+                own);
     }
 
     Backup named(String other) {

@@ -110,9 +110,7 @@ final class BackupFolder extends ReadFolder {
 
         private void load(int index) throws IOException {
             if (index != loaded) {
-                ByteBuffer read = reader.read(pieces.get(index));
-                piece = new byte[read.remaining()];
-                read.get(piece);
+                piece = reader.bytes(pieces.get(index));
                 loaded = index;
             }
         }

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.backup;
 
-/** Which files are read for a backup. Whatever the kind, each backup has all files, and each piece is stored once. */
+/** Chooses the files that a backup reads. Every backup contains all files, and each chunk is stored once. */
 public enum BackupKind {
     /** All. */
     FULL,

@@ -4,53 +4,73 @@ import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.Folder;
 import java.io.IOException;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Sees to it that the number of a deleted backup is not given to another, which somebody could take for it. While no backup has a higher number, its file
- * stays, under another name.
+ * Accounts for the numbers of backups with empty marker files. Each finished backup has one, so that the loss of its
+ * manifest is noticed. The newest deleted backup has one, so that its number is not reused.
  */
 final class BackupNumbers {
+    private static final String DONE = ".done";
     private static final String DELETED = ".deleted";
-    private static final Pattern MARK = Pattern.compile("00\\d{18}\\.backup\\.deleted");
 
     private BackupNumbers() {}
 
-    /** The highest number that a deleted backup has left; 0 if there is none. */
-    static long lastDeleted(Folder folder) throws IOException {
-        return marks(folder).stream().mapToLong(BackupNumbers::number).max().orElse(0);
+    /** Returns the numbers of the backups that exist or should exist. */
+    static NavigableSet<Long> expected(Folder folder) throws IOException {
+        return numbers(folder, "(\\.done)?");
     }
 
-    /** Deletes the files of backups, each at once, and returns when that is safe. */
+    static NavigableSet<Long> finished(Folder folder) throws IOException {
+        return numbers(folder, "\\.done");
+    }
+
+    /** Returns the highest number that was used; 0 if none was. */
+    static long last(Folder folder) throws IOException {
+        NavigableSet<Long> all = numbers(folder, "(\\.done|\\.deleted)?");
+        return all.isEmpty() ? 0 : all.last();
+    }
+
+    /** Records that a backup is finished, once its manifest is durable. */
+    static void finish(Folder folder, long number) throws IOException {
+        mark(folder, BackupFile.BACKUP.name(number) + DONE);
+        for (long each : numbers(folder, "\\.deleted").headSet(number)) {
+            folder.delete(BackupFile.BACKUP.name(each) + DELETED);
+        }
+    }
+
+    /** Deletes the manifests of backups durably. Markers go first, so that a crash does not look like a loss. */
     static void delete(Folder folder, SortedSet<Long> numbers) throws IOException {
-        List<Long> all = BackupFile.BACKUP.in(folder);
-        long last = Math.max(lastDeleted(folder), all.isEmpty() ? 0 : all.get(all.size() - 1));
-        for (long each : numbers) {
-            String name = BackupFile.BACKUP.name(each);
-            if (each == last) {
-                folder.rename(name, name + DELETED);
-            } else {
-                folder.delete(name);
-            }
+        long last = last(folder);
+        if (numbers.contains(last)) {
+            mark(folder, BackupFile.BACKUP.name(last) + DELETED);
         }
-        folder.sync();
-    }
-
-    /** Deletes what is left of those before a backup that is safe. */
-    static void forgetBelow(Folder folder, long number) throws IOException {
-        for (String each : marks(folder)) {
-            if (number(each) < number) {
-                folder.delete(each);
+        Set<String> existing = Set.copyOf(folder.list());
+        for (String suffix : List.of(DONE, "")) {
+            for (long each : numbers) {
+                if (existing.contains(BackupFile.BACKUP.name(each) + suffix)) {
+                    folder.delete(BackupFile.BACKUP.name(each) + suffix);
+                }
             }
+            folder.sync();
         }
     }
 
-    private static List<String> marks(Folder folder) throws IOException {
-        return folder.list().stream().filter(MARK.asMatchPredicate()).toList();
+    static void mark(Folder folder, String name) throws IOException {
+        if (!folder.list().contains(name)) {
+            folder.create(name).close();
+        }
     }
 
-    private static long number(String mark) {
-        return Long.parseLong(mark.substring(0, mark.indexOf('.')));
+    private static NavigableSet<Long> numbers(Folder folder, String suffixes) throws IOException {
+        return folder.list().stream()
+                .filter(Pattern.compile("00\\d{18}\\.backup" + suffixes).asMatchPredicate())
+                .map(each -> Long.valueOf(each.substring(0, each.indexOf('.'))))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -1,15 +1,15 @@
 package dev.reknit.runtime.backup;
 
 /**
- * How far a backup or a restore has come.
+ * The progress of a backup, restore or verification.
  *
- * @param files that are done
- * @param bytes that are done
- * @param expected how many bytes there will be, as far as that is known; 0 if it is not
- * @param read how many bytes had to be read so far
+ * @param files the number of finished files
+ * @param bytes the finished bytes
+ * @param expected the estimated total of bytes; 0 if unknown
+ * @param read the bytes read so far, including those read back for verification
  */
 public record BackupProgress(long files, long bytes, long expected, long read) {
-    /** Of work that reads every byte. */
+    /** Describes work that reads every byte. */
     public BackupProgress(long files, long bytes, long expected) {
         this(files, bytes, expected, bytes);
     }

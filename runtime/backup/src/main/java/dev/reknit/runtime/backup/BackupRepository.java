@@ -2,15 +2,15 @@ package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.BackupFile;
-import dev.reknit.runtime.store.BackupFileReader;
-import dev.reknit.runtime.store.BackupFileWriter;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.KeyProvider;
-import dev.reknit.runtime.store.PackedRecord;
 import dev.reknit.runtime.store.ReadOnlyFolder;
-import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.RemoteFolder;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,65 +18,57 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps backups in a folder, each piece of them once. The package's description says how.
+ * A repository of deduplicated backups of folders and stores.
  *
  * <pre>{@code
- * try (BackupRepository backups = BackupRepository.open(DiskFolder.open(Path.of("/mnt/backups")), null)) {
- *     backups.backUp(Path.of("data"), BackupOptions.DEFAULTS);
- *     List<Backup> all = backups.backups();
- *     backups.restore(all.get(0), "", Path.of("data-as-it-was"), false, progress -> {});
+ * try (BackupRepository backups = BackupRepository.open(Path.of("/mnt/backups"))) {
+ *     Backup backup = backups.backUp(Path.of("data"), BackupOptions.DEFAULTS);
+ *     backups.restore(backup, Path.of("data-as-it-was"));
  * }
  * }</pre>
  *
- * <p>One process at a time writes; others can read with a {@link dev.reknit.runtime.store.ReadOnlyFolder}. For one thread. What goes wrong is a {@link
- * StoreException}; the backups that were there are whole.
+ * <p>{@code Backups.open} in {@code reknit-durable} opens a repository on S3 or SFTP. One process at a time writes to a
+ * repository; any number may read it meanwhile. Methods throw {@link StoreException} if they fail, and existing backups
+ * stay intact. Not thread-safe.
  */
 public final class BackupRepository implements AutoCloseable {
-    /** After so many packs, what was done is noted, so that an interrupted backup goes on from there. */
-    private static final int PACKS = 4;
-
-    /** So much work a crash may cost. */
+    /** A crash costs at most one pack. */
     private static final int PACK_BYTES = 32 << 20;
 
-    /** So much of a pack has to be unused for it to be written anew: old backups go all the time, and often leave a little. */
-    private static final double UNUSED_AFTER_KEEP = 0.5;
-
-    /** Whoever deletes a backup wants its room. */
-    private static final double UNUSED_AFTER_DELETE = 0.05;
-
-    private static final int MANIFEST = 1;
+    /** Several packs are on the heap while they are uploaded. */
+    private static final int REMOTE_PACK_BYTES = 6 << 20;
 
     private final Folder folder;
-    private final @Nullable KeyProvider keys;
+    private final Storage storage;
     private final InstantSource clock;
-    private final int packBytes;
-    private @Nullable PieceIndex index;
+    private String label = "";
+    private boolean holdsSavepoints;
 
     BackupRepository(Folder folder, @Nullable KeyProvider keys, InstantSource clock, int packBytes) {
         this.folder = folder;
-        this.keys = keys;
+        this.storage = new Storage(folder, keys, packBytes);
         this.clock = clock;
-        this.packBytes = packBytes;
     }
 
     /**
@@ -91,26 +83,40 @@ public final class BackupRepository implements AutoCloseable {
     /**
      * Opens a repository, which may be an empty folder.
      *
-     * @param folder belongs to the repository, which closes it
-     * @param keys what it is encrypted with; null for not at all
+     * @param folder is closed with the repository
+     * @param keys the current one encrypts new backups; null for no encryption
      */
     public static BackupRepository open(Folder folder, @Nullable KeyProvider keys) {
         return open(folder, keys, InstantSource.system());
     }
 
-    /** The same with another clock. */
+    /** Opens a repository that dates its backups by the given clock. */
     public static BackupRepository open(Folder folder, @Nullable KeyProvider keys, InstantSource clock) {
-        return new BackupRepository(folder, keys, clock, PACK_BYTES);
+        return new BackupRepository(
+                folder, keys, clock, folder instanceof RemoteFolder ? REMOTE_PACK_BYTES : PACK_BYTES);
     }
 
-    /** Reads and writes the files of the repository. */
-    private interface Task<T> {
-        T run() throws IOException;
+    /**
+     * Identifies sources by their path and a label from now on. Without a label, a folder is identified by its path and
+     * the host name, and a store by its path and its id. Use one where the host name changes, as in containers.
+     *
+     * @param label empty for none
+     * @return this repository
+     */
+    public BackupRepository labelSources(String label) {
+        this.label = label;
+        return this;
     }
 
-    private <T> T attempt(String what, Task<T> task) {
+    BackupRepository forSavepoints() {
+        holdsSavepoints = true;
+        return labelSources("savepoint");
+    }
+
+    private <T> T attempt(String what, IoThread.Task<T> task) {
         boolean done = false;
         try {
+            storage.refresh();
             T result = task.run();
             done = true;
             return result;
@@ -120,7 +126,7 @@ public final class BackupRepository implements AutoCloseable {
             throw failure(what, Objects.requireNonNull(e.getCause()));
         } finally {
             if (!done) {
-                index = null; // It may tell of pieces that were not written.
+                storage.discardIndex(); // It may list chunks that were not written.
             }
         }
     }
@@ -129,257 +135,204 @@ public final class BackupRepository implements AutoCloseable {
         return StoreException.on("Cannot " + what + ", with the backups in " + folder, e);
     }
 
-    private PieceIndex index() throws IOException {
-        PieceIndex known = index;
-        if (known == null) {
-            known = PieceIndex.of(folder, keys);
-            index = known;
-        }
-        return known;
+    private Catalog catalog() {
+        return attempt("list them", storage::catalog);
     }
 
-    /** All that are finished, oldest first. Damaged ones are left out; {@link #verify} tells of them. */
+    /** Returns the finished backups, oldest first, without the {@linkplain #unreadable unreadable} ones. */
     public List<Backup> backups() {
-        return attempt("list them", () -> finished(manifests(new ArrayList<>())));
+        return catalog().finished().map(Manifest::backup).toList();
     }
 
-    private static List<Backup> finished(List<Backup.Manifest> manifests) {
-        return manifests.stream()
-                .filter(Backup.Manifest::isFinished)
-                .map(Backup.Manifest::backup)
-                .toList();
+    /** Returns the reason, by number, for each backup whose manifest is damaged, lost, or under a key not given. */
+    public SortedMap<Long, String> unreadable() {
+        return catalog().unreadable();
     }
 
-    private List<Backup.Manifest> manifests(List<String> damage) throws IOException {
-        return manifests(damage, List.of());
-    }
-
-    /** Of some, nobody is told if they are damaged. */
-    private List<Backup.Manifest> manifests(List<String> damage, Collection<Long> untold) throws IOException {
-        List<Backup.Manifest> all = new ArrayList<>();
-        for (long each : BackupFile.BACKUP.in(folder)) {
-            try {
-                all.add(manifest(each));
-            } catch (StoreCorruptException e) {
-                if (!untold.contains(each)) {
-                    damage.add("" + e.getMessage());
-                }
-            }
-        }
-        return all;
-    }
-
-    private Backup.Manifest manifest(long number) throws IOException {
-        try (BackupFileReader file = BackupFileReader.open(folder, BackupFile.BACKUP, number, keys)) {
-            return Backup.Manifest.read(number, file.last());
-        }
+    /** Returns the random id that the repository gets with its first backup; empty before. */
+    public String id() {
+        long id = catalog().repository();
+        return id == 0 ? "" : Long.toHexString(id);
     }
 
     /**
-     * Backs up a folder, or a single file, which may change meanwhile.
+     * Checks that this is the repository that earlier backups went to, and not an empty mount point or bucket.
      *
-     * @throws StoreException if it cannot be done; those that were there are whole, and the next one goes on from here
+     * @param knownId an earlier result of {@link #id}; empty accepts any repository
+     * @throws StoreException if it is missing or another one, unless that was {@linkplain #initialize initialized}
+     */
+    public void expect(String knownId) {
+        List<String> names = attempt("list them", folder::list);
+        if (knownId.isEmpty() || names.contains(BackupFile.INITIALIZED)) {
+            return;
+        }
+        String id = id();
+        if (id.isEmpty() ? names.stream().noneMatch(BackupFile::isStored) : !id.equals(knownId)) {
+            throw new StoreException(
+                    "The backup repository " + knownId + " is missing in " + folder
+                            + (id.isEmpty() ? "" : ", which has repository " + id)
+                            + ". Mount it. If it is lost or was replaced on purpose, run: reknit init '" + folder + "'",
+                    null);
+        }
+    }
+
+    /** Declares that this place is meant to be a repository, even for those who {@linkplain #expect expect} another. */
+    public void initialize() {
+        attempt("initialize the repository", () -> {
+            BackupNumbers.mark(folder, BackupFile.INITIALIZED);
+            folder.sync();
+            return true;
+        });
+    }
+
+    /**
+     * Backs up a folder or a single file, which may change meanwhile. Each store in it is backed up consistently.
+     *
+     * @return the backup, which is complete if {@link Backup#missed} is empty
+     * @throws StoreException if it fails; the next backup continues from there
      */
     public Backup backUp(Path source, BackupOptions options) {
         return backUp(Locations.path(source), own(), options);
     }
 
-    /** The repository may be within the folder that it has backups of. */
+    /** The repository may lie within the folder that it has backups of. */
     private Predicate<Path> own() {
         if (!(folder instanceof DiskFolder || folder instanceof ReadOnlyFolder)) {
             return any -> false;
         }
-        return attempt("find them", () -> FileAttributes.real(Path.of(folder.toString())))::equals;
+        return attempt(
+                        "find them",
+                        () -> FileAttributes.real(
+                                folder instanceof DiskFolder disk ? disk.path() : Path.of(folder.toString())))::equals;
     }
 
     Backup backUp(Path source, Predicate<Path> leftOut, BackupOptions options) {
         return attempt("back up " + source, () -> {
             Path root = source.toRealPath();
-
-            return write(root.toString(), false, options, (known, writer) -> {
-                new FolderBackup(root, leftOut, options, known, writer).run();
-                return 0L;
-            });
+            return write(
+                    FileNames.text(root),
+                    storeAt(root),
+                    options,
+                    (known, writer) -> new FolderBackup(root, leftOut, options, known, writer).run());
         });
     }
 
+    private @Nullable Folder storeAt(Path root) throws IOException {
+        return !holdsSavepoints && StoreLayout.isStore(root) ? new ReadOnlyFolder(root) : null;
+    }
+
     /**
-     * Backs up the files of a store of durable objects, which may be in use.
+     * Backs up a store, which may be in use, and verifies the backup. Other files in its folder are not included.
      *
      * @param store its files, as {@link dev.reknit.runtime.store.Store#files} has them
-     * @throws StoreException if it cannot be done; those that were there are whole
+     * @return the backup, which is complete unless it {@linkplain Backup#hasDamagedStore has a damaged store}
      */
     public Backup backUpStore(Folder store, BackupOptions options) {
         return attempt(
                 "back up the store in " + store,
-                () -> write(
-                        store.toString(),
-                        true,
-                        options,
-                        (known, writer) -> new StoreBackup(store, known, writer).run()));
+                () -> write(store.toString(), store, options, (known, writer) -> {
+                    StoreBackup backup = known.store(store, "", writer);
+                    for (Entry each : backup.run().values()) {
+                        writer.add(each);
+                    }
+                    return backup.position();
+                }));
     }
 
-    /** As exact as it is written. */
-    private Instant now() {
-        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
-    }
-
-    /** Goes through what is backed up. */
+    /** Iterates over a source. */
     interface Work {
         /** Returns the last position of a store's log, 0 for other folders. */
         long run(KnownFiles known, BackupWriter writer) throws IOException;
     }
 
-    Backup write(String source, boolean isStore, BackupOptions options, Work work) throws IOException {
-        Instant begun = now();
-        takeOver();
-        List<Backup.Manifest> all = manifests(new ArrayList<>());
-        List<Backup.Manifest> same = all.stream()
-                .filter(each -> each.backup().source().equals(source))
-                .sorted(Comparator.comparing(each -> -each.backup().number()))
-                .toList();
-        boolean isFirst = same.stream().noneMatch(Backup.Manifest::isFinished);
-        BackupKind kind = isFirst ? BackupKind.FULL : options.kind();
-        List<Backup.Manifest> bases = bases(same, kind);
-        PieceIndex pieces = index();
-        Backup draft =
-                new Backup(nextNumber(all, same), options.name(), source, isStore, kind, begun, begun, 0, 0, 0, 0, 0);
-        try (PieceReader reader = new PieceReader(pieces, folder, keys);
-                Running running = new Running(draft, pieces)) {
-            if (kind == BackupKind.FULL) { // It builds on nothing that was not read: damaged pieces are stored again.
-                new BackupVerification(pieces, reader, new ArrayList<>())
-                        .run(
-                                same.stream()
-                                        .filter(Backup.Manifest::isFinished)
-                                        .limit(1)
-                                        .toList(),
-                                progress -> {});
-            }
-            List<EntryReader> lists = bases.stream()
-                    .map(each -> new EntryReader(each.list(), each.rest(), reader))
-                    .toList();
-            long expected =
-                    finished(same).stream().mapToLong(Backup::bytes).findFirst().orElse(0);
-            BackupWriter writer = new BackupWriter(running.packs, running.list, isStore, options.progress(), expected);
-            running.writer = writer;
-            long position = work.run(new KnownFiles(lists, pieces), writer);
-            Backup done = running.finish(position);
-            deleteUnfinished(same, done);
-            BackupNumbers.forgetBelow(folder, done.number());
-            return done;
+    Backup write(String path, @Nullable Folder store, BackupOptions options, Work work) throws IOException {
+        storage.recover();
+        Catalog catalog = storage.catalog();
+        return new BackupRun(storage, catalog, clock, source(catalog, path, store), options).run(work);
+    }
+
+    private BackupRun.Source source(Catalog catalog, String path, @Nullable Folder store) throws IOException {
+        long storeId = store == null || !label.isEmpty() ? 0 : StoreLayout.id(store);
+        String owner = !label.isEmpty()
+                ? "label " + label
+                : store != null ? "store " + storeId : "host " + SharedFiles.thisHost();
+        String id = Origin.id(path, owner);
+        try (PieceReader reader = storage.reader()) {
+            return new BackupRun.Source(catalog.nameOf(path, id, storeId, reader), id, store != null, holdsSavepoints);
         }
     }
 
-    /**
-     * Comes before a change. A process that was killed may have left half a file, or a whole one whose name is not safe yet: to rely on that, and to lose it
-     * when the power fails, would cost the backup that builds on it, or those that were deleted for it.
-     */
-    private void takeOver() throws IOException {
-        BackupFileWriter.discard(folder, BackupFile.PACK);
-        BackupFileWriter.discard(folder, BackupFile.BACKUP);
-        folder.sync();
+    /** Returns the {@link Backup#source} that the backups of a folder or file have. */
+    public String sourceOf(Path source) {
+        return attempt("identify " + source, () -> {
+            Path root = Locations.path(source).toRealPath();
+            return source(storage.catalog(), FileNames.text(root), storeAt(root))
+                    .name();
+        });
     }
 
-    /** With which of the earlier backups of a folder files are compared, the newest first: an interrupted one of the same kind, and the one before. */
-    private static List<Backup.Manifest> bases(List<Backup.Manifest> same, BackupKind kind) {
-        Stream<Backup.Manifest> interrupted = same.stream()
-                .limit(1)
-                .filter(each -> !each.isFinished() && each.backup().kind() == kind);
-        Stream<Backup.Manifest> finished = same.stream()
-                .filter(Backup.Manifest::isFinished)
-                .filter(each -> kind == BackupKind.INCREMENTAL || each.backup().kind() == BackupKind.FULL)
-                .limit(kind == BackupKind.FULL ? 0 : 1);
-        return Stream.concat(interrupted, finished).toList();
+    /** Returns the {@link Backup#source} that the backups of a store have. */
+    public String sourceOf(Folder store) {
+        return attempt(
+                "identify " + store,
+                () -> source(storage.catalog(), store.toString(), store).name());
     }
 
-    private void deleteUnfinished(List<Backup.Manifest> same, Backup done) throws IOException {
-        for (Backup.Manifest each : same) {
-            if (!each.isFinished() && each.backup().number() != done.number()) {
-                folder.delete(BackupFile.BACKUP.name(each.backup().number()));
-            }
-        }
-    }
-
-    /** That of an interrupted backup of the same folder, which it replaces, if no other came later. */
-    private long nextNumber(List<Backup.Manifest> all, List<Backup.Manifest> same) throws IOException {
-        long last = Math.max(
-                BackupNumbers.lastDeleted(folder),
-                all.isEmpty() ? 0 : all.get(all.size() - 1).backup().number());
-        boolean goesOn = !same.isEmpty()
-                && !same.get(0).isFinished()
-                && same.get(0).backup().number() == last;
-        return goesOn ? last : last + 1;
-    }
-
-    private void save(Backup.Manifest manifest) throws IOException {
-        try (BackupFileWriter file = BackupFileWriter.begin(
-                folder, BackupFile.BACKUP, manifest.backup().number(), keys)) {
-            file.finish(MANIFEST, PackedRecord.of(manifest.bytes()));
-        }
-    }
-
-    /** Gives a backup a name, so that it is kept. */
+    /** Names a backup, so that retention keeps it. */
     public Backup name(Backup backup, String name) {
         return attempt("name backup " + backup.number(), () -> {
-            Backup.Manifest old = manifest(backup.number());
-            save(new Backup.Manifest(backup.named(name), true, old.list(), old.rest()));
+            Catalog catalog = storage.catalog();
+            catalog.save(catalog.get(backup.number()).named(name));
             return backup.named(name);
         });
     }
 
-    /** A backup that is being written. */
-    private final class Running implements AutoCloseable {
-        private final Backup draft;
-        private final PackWriter packs;
-        private final EntryWriter list;
-        private @Nullable BackupWriter writer;
-        private int unnoted;
-        private boolean isEnding;
+    /**
+     * A file, folder or link in a backup.
+     *
+     * @param path from the source, with slashes; empty for the source itself
+     * @param type {@code file}, {@code folder}, {@code link}, {@code hardlink}, or {@code store} for a file of a store
+     * @param target of a link; otherwise empty
+     */
+    public record Item(String path, String type, long bytes, Instant modified, String target) {}
 
-        Running(Backup draft, PieceIndex pieces) {
-            this.draft = draft;
-            this.packs = new PackWriter(pieces, folder, keys, packBytes, this::afterPack);
-            this.list = new EntryWriter(packs);
-        }
-
-        private void afterPack() throws IOException {
-            if (++unnoted >= PACKS && !isEnding) {
-                unnoted = 0;
-                note(false, 0);
+    /**
+     * Lists the contents of a backup, each folder before its files.
+     *
+     * @param path a file or folder, from the source; empty for everything
+     */
+    public List<Item> files(Backup backup, String path) {
+        String wanted = FileNames.normalized(path);
+        return attempt("list backup " + backup.number(), () -> {
+            Manifest manifest = storage.catalog().get(backup.number());
+            List<Item> items = new ArrayList<>();
+            try (PieceReader reader = storage.reader(manifest.key())) {
+                for (Entry each : manifest.entries(reader)) {
+                    if (FileNames.isWithin(each.path(), wanted)) {
+                        items.add(item(each, manifest));
+                    }
+                }
             }
-        }
+            return items;
+        });
+    }
 
-        Backup finish(long position) throws IOException {
-            isEnding = true;
-            packs.flush();
-            return note(true, position);
+    private static Item item(Entry entry, Manifest manifest) {
+        boolean ofStore = manifest.origin().isStoreFile(entry.path());
+        if (ofStore || entry.kind() == Entry.Kind.SAME) {
+            return new Item(
+                    entry.path(),
+                    ofStore ? "store" : "hardlink",
+                    entry.size(),
+                    manifest.backup().ended(),
+                    entry.target());
         }
-
-        private Backup note(boolean isFinished, long position) throws IOException {
-            BackupWriter counts = Objects.requireNonNull(writer);
-            Backup backup = new Backup(
-                    draft.number(),
-                    draft.name(),
-                    draft.source(),
-                    draft.isStore(),
-                    draft.kind(),
-                    draft.begun(),
-                    now(),
-                    position,
-                    counts.files(),
-                    counts.bytes(),
-                    counts.read(),
-                    packs.stored(),
-                    counts.excluded(),
-                    counts.missed());
-            save(new Backup.Manifest(backup, isFinished, list.pieces(), list.rest()));
-            return backup;
-        }
-
-        @Override
-        public void close() throws IOException {
-            packs.close();
-        }
+        return new Item(
+                entry.path(),
+                entry.kind().name().toLowerCase(Locale.ROOT),
+                entry.size(),
+                Instant.EPOCH.plusNanos(entry.modified()),
+                entry.target());
     }
 
     /**
@@ -393,91 +346,152 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Puts back what a backup has: all of it, or one file or folder with what is in it. Each byte is checked.
+     * Restores a backup, or one file or folder of it, and verifies every byte.
      *
-     * @param path of what is wanted, from the folder that was backed up; empty for all
-     * @param to what the folder or file is to be called; files that are there as they should be stay
-     * @param replace whether files may be there that are others, which then become as the backup has them, or are deleted, unless it has left them out or missed them
-     * @return how many files, and their bytes
-     * @throws StoreException if it cannot be done; it can be tried again with {@code replace}
+     * @param path a file or folder, from the source; empty for everything
+     * @param to the path that the restored file or folder gets
+     * @param replace whether the target may exist. Its files are then replaced, and those that the backup lacks are
+     *     deleted, unless it excluded or missed them
+     * @return the number and size of the files
+     * @throws StoreException if it fails; it can be repeated with {@code replace}
      */
     public BackupProgress restore(
             Backup backup, String path, Path to, boolean replace, Consumer<BackupProgress> progress) {
-        Path target = Locations.path(to);
-        String wanted = Path.of(path).normalize().toString().replace(File.separatorChar, '/');
-        // A link that is given for all of it leads to the folder, as it did for the backup.
-        Path place = attempt(
-                "find " + target,
-                () -> wanted.isEmpty() || !Files.isSymbolicLink(target)
-                        ? FileAttributes.real(target)
-                        : target.toAbsolutePath().normalize());
-        Predicate<Path> unknown = backup.unknown();
-        Predicate<Path> spared = own().or(each ->
-                !each.equals(place) && unknown.test(Path.of(wanted).resolve(place.relativize(each))));
-        String[] there = place.toFile().list();
-        if (!wanted.isEmpty()
-                && there != null
-                && there.length > 0
-                && (!place.endsWith(Path.of(wanted).getFileName())
-                        || place.toString().equals(backup.source()))) {
-            throw new StoreException(
-                    wanted + " would take the place of " + target
-                            + " and all that is in it. Name what it is to be called, such as " + target.resolve(wanted)
-                            + ".",
-                    null);
-        }
-        return restore(
-                backup,
-                wanted,
-                place,
-                replace ? FolderRestore.Existing.COMPARED : FolderRestore.Existing.REFUSED,
-                spared,
-                progress);
+        return restore(select(backup, path, to, false), existing(replace), progress);
     }
 
-    BackupProgress restore(
-            Backup backup,
-            String path,
-            Path target,
-            FolderRestore.Existing existing,
-            Predicate<Path> spared,
-            Consumer<BackupProgress> progress) {
+    /**
+     * Restores the other files in the folder of a store, after the store itself.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public BackupProgress restoreBesideStore(Backup backup, Path to, boolean replace) {
+        return restore(select(backup, "", to, true), existing(replace), progress -> {});
+    }
+
+    /**
+     * Reports the changes of a restore as a verb and a path each, and makes none. Of a whole backup of a store, only
+     * the other files are reported.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void preview(Backup backup, String path, Path to, boolean replace, BiConsumer<String, String> changes) {
+        Selection selection = select(backup, path, to, backup.isStore() && path.isEmpty());
+        attempt("restore backup " + backup.number() + " to " + to, () -> {
+            try (PieceReader reader = storage.reader(selection.manifest().key())) {
+                new FolderRestore(selection, reader, existing(replace), progress -> {}).checkIsFree();
+                selection.preview(reader, changes);
+                return true;
+            }
+        });
+    }
+
+    private static FolderRestore.Existing existing(boolean replace) {
+        return replace ? FolderRestore.Existing.COMPARED : FolderRestore.Existing.REFUSED;
+    }
+
+    private Selection select(Backup backup, String path, Path to, boolean besideStore) {
+        Path target = Locations.path(to);
+        String wanted = FileNames.normalized(path);
+        Predicate<Path> own = own();
         return attempt("restore backup " + backup.number() + " to " + target, () -> {
-            try (PieceReader reader = new PieceReader(index(), folder, keys)) {
-                Backup.Manifest manifest = manifest(backup.number());
-                Iterable<Entry> entries = () -> new EntryReader(manifest.list(), manifest.rest(), reader);
-                return new FolderRestore(entries, reader, path, target, existing, spared, progress).run(backup.bytes());
+            // A link that is given for the whole backup leads to the folder, as it did when that was backed up.
+            Path place = wanted.isEmpty() || !Files.isSymbolicLink(target)
+                    ? FileAttributes.real(target)
+                    : target.toAbsolutePath().normalize();
+            Manifest manifest = storage.catalog().get(backup.number());
+            if (!wanted.isEmpty()
+                    && Files.isDirectory(place)
+                    && !SharedFiles.list(place).stream().allMatch(StoreLayout.LOST_AND_FOUND::equals)
+                    && (!place.endsWith(FileNames.path(FileNames.last(wanted)))
+                            || FileNames.text(place).equals(Origin.path(backup.source())))) {
+                throw new StoreException(
+                        wanted + " would replace " + target + " and all that is in it. Name its full path, such as "
+                                + target + File.separator + wanted + ".",
+                        null);
+            }
+            return Selection.of(manifest, wanted, place, besideStore, own);
+        });
+    }
+
+    /** Restores a savepoint, and skips the files whose attributes show no change. */
+    void rollBack(Backup backup, Path target, Predicate<Path> spared) {
+        Manifest manifest = attempt(
+                "read backup " + backup.number(), () -> storage.catalog().get(backup.number()));
+        restore(Selection.of(manifest, "", target, false, spared), FolderRestore.Existing.TRUSTED, progress -> {});
+    }
+
+    private BackupProgress restore(
+            Selection selection, FolderRestore.Existing existing, Consumer<BackupProgress> progress) {
+        return attempt("restore backup " + selection.manifest().number() + " to " + selection.target(), () -> {
+            try (PieceReader reader = storage.reader(selection.manifest().key())) {
+                return new FolderRestore(selection, reader, existing, progress).run();
             }
         });
     }
 
     /**
-     * The files of a store as they were.
+     * A backup with its provenance.
      *
-     * @param base the backup whose snapshots these are; null if there are none, and the log has all from its beginning
-     * @param files to be read only, as long as the repository is open; the log may go on behind the moment that was asked for
-     * @param history the same files, and the snapshots of later backups; closed with them
+     * @param path the source without its id
+     * @param storeId 0 for a folder, and if it was not recorded
+     * @param isNested whether it stands for a store within the folder that was backed up
+     * @hidden Internal; not part of the API.
+     */
+    public record Details(
+            Backup backup, String path, String sourceId, String host, String key, long storeId, boolean isNested) {}
+
+    /**
+     * Describes all backups, oldest first. Each is followed by the stores within its folder.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public List<Details> details() {
+        List<Details> all = new ArrayList<>();
+        catalog().finished().forEach(each -> {
+            if (!each.origin().hasStoreAt("")) {
+                all.add(details(each, each.backup(), 0));
+            }
+            each.stores()
+                    .forEach(store ->
+                            all.add(details(each, store.backup(), store.mark().id())));
+        });
+        return all;
+    }
+
+    private static Details details(Manifest manifest, Backup backup, long storeId) {
+        return new Details(
+                backup,
+                Origin.path(backup.source()),
+                manifest.origin().id(),
+                manifest.origin().host(),
+                manifest.key(),
+                storeId,
+                !backup.equals(manifest.backup()));
+    }
+
+    /**
+     * The files of a store at an earlier moment.
+     *
+     * @param base the backup that the checkpoints come from; null if the log is complete from its beginning
+     * @param files read-only, and valid while the repository is open; the log may continue beyond the moment
+     * @param history the same files and the checkpoints of later backups; closed with {@code files}
      */
     public record StoreState(@Nullable Backup base, Folder files, Folder history) {}
 
     /**
-     * Finds a store as it was at a moment, in one backup or in several that follow each other.
+     * Finds the state of a store at a moment, in one backup or in several consecutive ones.
      *
-     * @param source where the store was, as {@link Backup#source} has it
+     * @param source as in {@link Backup#source}
      * @param isBefore whether a backup has nothing later than the moment
-     * @param isBehind whether a backup has all up to the moment
+     * @param isBehind whether a backup has everything up to the moment
      * @return null if no backup has it
      */
     public @Nullable StoreState findStore(String source, Predicate<Backup> isBefore, Predicate<Backup> isBehind) {
         Optional<StoreState> state = attempt("look for the store of " + source, () -> {
-            List<Backup.Manifest> all = manifests(new ArrayList<>()).stream()
-                    .filter(Backup.Manifest::isFinished)
-                    .filter(each ->
-                            each.backup().isStore() && each.backup().source().equals(source))
-                    .toList();
-            PieceReader reader = new PieceReader(index(), folder, keys);
-            StoreHistory.Found found = new StoreHistory(all, reader).find(isBefore, isBehind);
-            return Optional.ofNullable(found)
+            List<Manifest.StorePart> all = storage.catalog().stores(source);
+            PieceReader reader = storage.reader();
+            return Optional.ofNullable(new StoreHistory(all, reader).find(isBefore, isBehind))
                     .map(each -> new StoreState(
                             each.base(),
                             new BackupFolder(each.files(), reader, folder.toString()),
@@ -487,43 +501,39 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Deletes the backups of a folder that are not to be kept, and what only they had.
+     * Deletes the backups of a source that the rules do not keep, after verifying the newest.
      *
-     * @param source what was backed up, as {@link Backup#source} has it
-     * @return those that were deleted
+     * @param source as in {@link Backup#source}
+     * @return the deleted backups
+     * @throws StoreException if the newest backup is damaged or unverified; nothing is deleted then
      */
     public List<Backup> keep(Retention retention, String source) {
-        return attempt("delete old ones", () -> {
-            List<String> damage = new ArrayList<>();
-            List<Backup.Manifest> all = manifests(damage);
-            List<Backup> same = finished(all).stream()
-                    .filter(each -> each.source().equals(source))
-                    .toList();
-            Set<Backup> kept = retention.kept(same);
-            List<Backup> others =
-                    same.stream().filter(each -> !kept.contains(each)).toList();
-            if (!others.isEmpty()) {
-                List<Long> numbers = others.stream().map(Backup::number).toList();
-                List<String> more =
-                        delete(numbers, all, damage, UNUSED_AFTER_KEEP).damage();
-                if (damage.isEmpty() && !more.isEmpty()) {
-                    throw new StoreException("No room was freed in " + folder + ", since " + more.get(0), null);
-                }
-            }
-            return others;
-        });
+        return attempt("delete old ones", () -> new Pruning(storage).keep(retention, source));
+    }
+
+    /** Returns the backups that {@link #keep} would delete after another complete backup now. Changes nothing. */
+    public List<Backup> expiring(Retention retention, String source) {
+        Instant now = clock.instant();
+        Backup next = new Backup(
+                Long.MAX_VALUE, "", source, false, BackupKind.FULL, now, now, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0, 0);
+        return attempt(
+                "list them",
+                () -> new Pruning(storage)
+                        .expired(retention, source, List.of(next)).stream()
+                                .map(Manifest::backup)
+                                .toList());
     }
 
     /**
-     * The number of a backup.
+     * Returns the number of a backup.
      *
-     * @param numberOrName by its number, also one that is damaged or was interrupted
+     * @param numberOrName a number also finds a damaged or interrupted backup
      * @throws StoreException if there is none, or several have that name
      */
     public long numberOf(String numberOrName) {
         return attempt("find backup " + numberOrName, () -> {
             List<Long> found = numberOrName.matches("\\d{1,18}")
-                    ? BackupFile.BACKUP.in(folder).stream()
+                    ? BackupNumbers.expected(folder).stream()
                             .filter(each -> each == Long.parseLong(numberOrName))
                             .toList()
                     : backups().stream()
@@ -546,98 +556,87 @@ public final class BackupRepository implements AutoCloseable {
 
     private StoreException noSuchBackup(String which) {
         return new StoreException(
-                "There is no backup " + which + " in " + folder + ". Which there are, says: reknit backups " + folder,
+                "There is no backup " + which + " in " + folder + ". To list them, run: reknit backups " + folder,
                 null);
     }
 
     /**
-     * Deletes backups, also those with names and damaged ones, and frees the room of what only they had. All others stay whole, whatever their kind.
+     * Deletes backups, including named and damaged ones, and frees their space. All others stay complete.
      *
-     * @param numbers as {@link Backup#number} or {@link #numberOf} gives them; with none, only the room is freed that an interrupted deletion has left
-     * @throws StoreException if one of them is not there, and nothing was deleted; or if it cannot be done, and each of them is whole or gone
+     * @param numbers with none, only the space left by an interrupted deletion is freed
+     * @throws StoreException if one does not exist, and nothing was deleted; or if it fails, and each is intact or gone
      */
     public Deletion delete(Collection<Long> numbers) {
         return attempt("delete backups " + numbers, () -> {
-            List<Long> there = BackupFile.BACKUP.in(folder);
+            Set<Long> existing = BackupNumbers.expected(folder);
             for (long each : numbers) {
-                if (!there.contains(each)) {
+                if (!existing.contains(each)) {
                     throw noSuchBackup("" + each);
                 }
             }
-            List<String> damage = new ArrayList<>();
-            List<Backup.Manifest> all = manifests(damage, numbers);
-            return delete(numbers, all, damage, UNUSED_AFTER_DELETE);
+            return new Pruning(storage).delete(numbers, Pruning.UNUSED_AFTER_DELETE);
         });
     }
 
-    private Deletion delete(Collection<Long> numbers, List<Backup.Manifest> all, List<String> known, double unused)
-            throws IOException {
-        List<String> damage = new ArrayList<>(known);
-        index = null;
-        PieceCollector collector = new PieceCollector(PieceIndex.of(folder, keys), folder, keys, packBytes);
-        takeOver();
-        SortedSet<Long> gone = new TreeSet<>(numbers);
-        BackupNumbers.delete(folder, gone);
-        List<Backup.Manifest> left = all.stream()
-                .filter(each -> !gone.contains(each.backup().number()))
-                .toList();
-        Set<PieceId> needed = collector.needed(left, damage);
-        long freed = damage.isEmpty() ? collector.run(needed, unused) : 0; // Nobody knows what a damaged one needs.
-        return new Deletion(List.copyOf(gone), Math.max(0, freed), List.copyOf(damage));
+    /**
+     * Encrypts all backups with the current key, and deletes their earlier copies. It can be interrupted and repeated.
+     * The files of an encrypted store within a backup keep their own encryption.
+     *
+     * @return the backups that were changed
+     * @throws StoreException if there are no keys, or a backup is damaged or needs a key that was not given
+     */
+    public List<Backup> reencrypt() {
+        return attempt("encrypt them", () -> new Pruning(storage).reencrypt());
     }
 
     /**
-     * Sets packs with damaged pieces aside, as {@code *.damaged}, once what is whole of them is in others. The next backup that has the files of the damaged
-     * pieces stores them again.
+     * Renames damaged packs to {@code *.damaged}, after copying their intact chunks. The next backup stores the lost
+     * chunks again if the source still has them.
      *
-     * @return what was wrong, in words; empty if nothing was
+     * @return the damage found; empty if there was none
      */
     public List<String> repair() {
         return attempt("repair them", () -> {
-            takeOver();
-            index = null;
+            storage.recover();
+            storage.discardIndex();
             List<String> damage = new ArrayList<>();
-            Set<Long> packs = new TreeSet<>(BackupFile.PACK.in(folder));
-            packs.removeAll(index().packs());
-            try (PieceReader reader = new PieceReader(index(), folder, keys)) {
-                List<Backup.Manifest> all = manifests(damage);
-                index().damage().forEach(each -> damage.add("" + each.getMessage()));
-                BackupVerification verification = new BackupVerification(index(), reader, damage);
-                verification.run(all, progress -> {});
-                new PieceCollector(index(), folder, keys, packBytes).rescue(verification.packs(), verification.whole());
-                packs.addAll(verification.packs());
+            Map<String, BackupVerification> byKey = verify(storage.catalog(), damage, progress -> {});
+            Set<Long> packs = new TreeSet<>(storage.index().damage().keySet());
+            Set<PieceId> intact = new HashSet<>();
+            byKey.values().forEach(each -> {
+                packs.addAll(each.packs());
+                intact.addAll(each.whole());
+            });
+            for (String key : storage.index().keys()) {
+                storage.collector(key).rescue(packs, intact);
             }
             for (long each : packs) {
-                String name = BackupFile.PACK.name(each);
-                folder.rename(name, name + ".damaged");
+                folder.rename(BackupFile.PACK.name(each), BackupFile.PACK.name(each) + ".damaged");
             }
             folder.sync();
-            index = null;
+            storage.discardIndex();
             return damage;
         });
     }
 
     /**
-     * Mends the files of a store that nobody has open, from the backups of it.
+     * Repairs the files of a closed store from its backups.
      *
-     * @param source where the store is, as {@link Backup#source} has it
-     * @param missing names of files that the store should have, and has not
-     * @param apply whether they are replaced, or only found
-     * @return the names of the files that can be mended, each with the number of the backup that has it whole
+     * @param source as in {@link Backup#source}
+     * @param missing the names of the files that the store should have and lacks
+     * @param apply whether the files are replaced, or only found
+     * @return the names of the repairable files, each with the number of a backup that has it intact
      */
     public Map<String, Long> mendStore(Folder store, String source, Collection<String> missing, boolean apply) {
-        return attempt("mend the store in " + store, () -> {
+        return attempt("repair the store in " + store, () -> {
             Map<String, Long> found = new TreeMap<>();
-            try (PieceReader reader = new PieceReader(index(), folder, keys)) {
-                List<Backup.Manifest> all = new ArrayList<>(manifests(new ArrayList<>()));
-                Collections.reverse(all);
+            List<Manifest.StorePart> all = new ArrayList<>(storage.catalog().stores(source));
+            Collections.reverse(all);
+            try (PieceReader reader = storage.reader()) {
                 StoreMending mending = new StoreMending(store, reader);
-                StoreHistory history = new StoreHistory(all, reader);
-                for (Backup.Manifest each : all) {
-                    if (each.isFinished() && each.backup().source().equals(source)) {
-                        mending.tryFiles(history.files(each), missing)
-                                .forEach(name -> found.put(name, each.backup().number()));
-                    }
+                for (Manifest.StorePart each : all) {
+                    mending.tryFiles(each.files(reader), missing)
+                            .forEach(name -> found.put(name, each.backup().number()));
                 }
                 if (apply) {
                     mending.apply();
@@ -648,34 +647,79 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
-     * Reads every piece of every backup. Those that are damaged are stored again by the next backup that has them.
+     * Reads every chunk of every backup.
      *
-     * @return what is wrong, in words; empty if nothing is
+     * @return the damage found; empty if there is none
      */
     public List<String> verify() {
         return verify(progress -> {});
     }
 
-    /** The same, of which somebody is told how far it has come. */
+    /** Verifies like {@link #verify()}, and reports its progress. */
     public List<String> verify(Consumer<BackupProgress> progress) {
         return attempt("verify them", () -> {
-            index = null;
-            List<String> damage = new ArrayList<>();
-            List<Backup.Manifest> all = manifests(damage);
-            index().damage().forEach(each -> damage.add("" + each.getMessage()));
-            try (PieceReader reader = new PieceReader(index(), folder, keys)) {
-                new BackupVerification(index(), reader, damage).run(all, progress);
+            while (true) {
+                storage.discardIndex();
+                List<String> damage = new ArrayList<>();
+                Catalog catalog = storage.catalog();
+                verify(catalog, damage, progress);
+                // The chunks of a backup that another process has deleted meanwhile are not missing.
+                if (damage.isEmpty()
+                        || BackupFile.BACKUP
+                                .in(folder)
+                                .containsAll(catalog.all().stream()
+                                        .map(Manifest::number)
+                                        .toList())) {
+                    return damage;
+                }
             }
-            return damage;
+        });
+    }
+
+    private Map<String, BackupVerification> verify(
+            Catalog catalog, List<String> damage, Consumer<BackupProgress> progress) throws IOException {
+        damage.addAll(catalog.unreadable().values());
+        damage.addAll(storage.index().damage().values());
+        Map<String, BackupVerification> byKey = new HashMap<>();
+        for (var each : catalog.all().stream()
+                .collect(Collectors.groupingBy(Manifest::key))
+                .entrySet()) {
+            try (PieceReader reader = storage.reader(each.getKey())) {
+                BackupVerification verification = new BackupVerification(reader, damage);
+                verification.run(each.getValue(), progress);
+                byKey.put(each.getKey(), verification);
+            }
+        }
+        return byKey;
+    }
+
+    /**
+     * Returns the reason, by number, for each backup that has lost its manifest or a pack. Reads no file contents.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public SortedMap<Long, String> broken() {
+        return attempt("check them", () -> {
+            Catalog catalog = storage.catalog();
+            SortedMap<Long, String> broken = new TreeMap<>(catalog.damaged());
+            for (Manifest each : catalog.all()) {
+                try (PieceReader reader = storage.reader(each.key())) {
+                    each.pieces(reader).forEach(reader::checkIsThere);
+                } catch (StoreException e) {
+                    broken.put(each.number(), "" + e.getMessage());
+                }
+            }
+            return broken;
         });
     }
 
     @Override
     public void close() {
-        attempt("close them", () -> {
+        try {
             folder.close();
-            return true;
-        });
+        } catch (IOException e) {
+            throw failure("close them", e);
+        }
     }
 
     @Override

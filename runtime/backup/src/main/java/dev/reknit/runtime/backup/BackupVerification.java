@@ -2,6 +2,7 @@ package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,18 +23,18 @@ final class BackupVerification {
     private final Set<Long> packs = new TreeSet<>();
     private long bytes;
 
-    BackupVerification(PieceIndex index, PieceReader reader, List<String> damage) {
-        this.index = index;
+    BackupVerification(PieceReader reader, List<String> damage) {
+        this.index = reader.index();
         this.reader = reader;
         this.damage = damage;
     }
 
-    void run(List<Backup.Manifest> all, Consumer<BackupProgress> progress) throws IOException {
+    void run(List<Manifest> all, Consumer<BackupProgress> progress) throws IOException {
         long expected = index.all().values().stream()
                 .mapToLong(PieceIndex.Place::length)
                 .sum();
         long files = 0;
-        for (Backup.Manifest each : all) {
+        for (Manifest each : all) {
             String backup =
                     "backup " + each.backup().number() + " of " + each.backup().source();
             if (!areWhole(each.list())) {
@@ -51,7 +52,7 @@ final class BackupVerification {
         }
     }
 
-    private boolean areWhole(List<PieceId> pieces) throws IOException {
+    boolean areWhole(Collection<PieceId> pieces) throws IOException {
         boolean all = true;
         for (PieceId each : pieces) {
             Boolean known = whole.get(each);

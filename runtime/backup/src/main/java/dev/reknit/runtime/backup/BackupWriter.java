@@ -1,10 +1,13 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.store.PackedRecord;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** What one backup is written with: the packs, its list of files, and the counts of both. */
@@ -18,6 +21,13 @@ final class BackupWriter {
     private final EntryWriter list;
     private final ContentWriter contents;
     private final Consumer<BackupProgress> progress;
+    private final Consumer<String> problems;
+    private final List<Origin.StoreMark> stores = new ArrayList<>();
+    private boolean audited = true;
+    private boolean sawFolder;
+    private boolean reportedDamage;
+    private long storeBytes;
+    private long verified;
     private LongSupplier expected;
     private final Set<String> missed = new LinkedHashSet<>();
     private List<String> excluded = List.of();
@@ -31,12 +41,12 @@ final class BackupWriter {
     private long toldBytes;
     private long toldFiles;
 
-    BackupWriter(
-            PackWriter packs, EntryWriter list, boolean isStore, Consumer<BackupProgress> progress, long expected) {
+    BackupWriter(PackWriter packs, EntryWriter list, BackupOptions options, long expected) {
         this.packs = packs;
         this.list = list;
-        this.contents = new ContentWriter(packs, isStore);
-        this.progress = progress;
+        this.contents = new ContentWriter(packs);
+        this.progress = options.progress();
+        this.problems = options.problems();
         this.expected = () -> expected;
     }
 
@@ -54,7 +64,8 @@ final class BackupWriter {
     }
 
     /** Stores the content of a file, to be {@linkplain #add added} afterwards. */
-    ContentWriter.Stored store(ContentWriter.Source source, long expectedBytes) throws IOException {
+    ContentWriter.Stored store(ContentWriter.Source source, long expectedBytes, Function<byte[], PackedRecord> packing)
+            throws IOException {
         return contents.write(
                 (into, from, length) -> {
                     int more = source.read(into, from, length);
@@ -63,7 +74,8 @@ final class BackupWriter {
                     tell();
                     return more;
                 },
-                expectedBytes);
+                expectedBytes,
+                packing);
     }
 
     private void count(Entry entry) {
@@ -75,11 +87,11 @@ final class BackupWriter {
 
     private void tell() {
         long done = bytes + pending;
-        if (done - toldBytes >= TOLD_BYTES || files - toldFiles >= TOLD_FILES) {
-            toldBytes = done;
+        if (done + verified - toldBytes >= TOLD_BYTES || files - toldFiles >= TOLD_FILES) {
+            toldBytes = done + verified;
             toldFiles = files;
             long all = expected.getAsLong();
-            progress.accept(new BackupProgress(files, done, all == 0 ? 0 : Math.max(all, done), read));
+            progress.accept(new BackupProgress(files, done, all == 0 ? 0 : Math.max(all, done), read + verified));
         }
     }
 
@@ -88,12 +100,48 @@ final class BackupWriter {
         missed.add(path);
     }
 
+    void problem(String text) {
+        problems.accept(text);
+    }
+
+    /** Reports, once, that chunks of earlier backups are damaged or missing. */
+    void storedAgain() {
+        if (!reportedDamage) {
+            reportedDamage = true;
+            problem(
+                    "The repository has damaged or missing chunks. Those found were stored again from the source. To check all backups, run reknit verify.");
+        }
+    }
+
+    /** Counts bytes that were read back from the repository. */
+    void verified(long more) {
+        verified += more;
+        tell();
+    }
+
+    /** Makes all content so far readable. */
+    void flush() throws IOException {
+        packs.flush();
+    }
+
+    void addStore(Origin.StoreMark store, long size, boolean isAudited) {
+        stores.add(store);
+        storeBytes += size;
+        audited &= isAudited;
+    }
+
+    Origin origin(long repository, String id, String host, long lastPack) {
+        return new Origin(
+                repository, id, host, lastPack, audited, sawFolder ? bytes - storeBytes : -1, List.copyOf(stores));
+    }
+
     List<String> missed() {
         return List.copyOf(missed);
     }
 
     void exclude(List<String> patterns) {
         excluded = patterns;
+        sawFolder = true;
     }
 
     List<String> excluded() {

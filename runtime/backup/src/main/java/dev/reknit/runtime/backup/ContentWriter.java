@@ -15,7 +15,6 @@ final class ContentWriter {
     private static final int MOST_AT_ONCE = 256 << 10;
 
     private final PackWriter packs;
-    private final Function<byte[], PackedRecord> packing;
     private byte[] buffer = new byte[8 << 10];
 
     /** Where bytes come from. */
@@ -41,9 +40,7 @@ final class ContentWriter {
      */
     record Stored(List<PieceId> pieces, long bytes) {}
 
-    /** What is of a store is compressed so that every program can read it. */
-    ContentWriter(PackWriter packs, boolean isStore) {
-        this.packing = isStore ? PackedRecord::of : PackedRecord::fastest;
+    ContentWriter(PackWriter packs) {
         this.packs = packs;
     }
 
@@ -53,7 +50,7 @@ final class ContentWriter {
      * @param expected how much that will be
      * @throws UnreadableException if the source cannot be read
      */
-    Stored write(Source source, long expected) throws IOException {
+    Stored write(Source source, long expected, Function<byte[], PackedRecord> packing) throws IOException {
         List<PieceId> pieces = new ArrayList<>();
         long total = 0;
         int filled = 0;
@@ -70,7 +67,7 @@ final class ContentWriter {
                 filled += Math.max(0, read);
                 total += Math.max(0, read);
             }
-            filled = cut(filled, isEnd, pieces);
+            filled = cut(filled, isEnd, pieces, packing);
         }
         return new Stored(pieces, total);
     }
@@ -84,7 +81,8 @@ final class ContentWriter {
     }
 
     /** How much is left at the beginning of the buffer, since a border may be behind what was read. */
-    private int cut(int filled, boolean isEnd, List<PieceId> pieces) throws IOException {
+    private int cut(int filled, boolean isEnd, List<PieceId> pieces, Function<byte[], PackedRecord> packing)
+            throws IOException {
         int at = 0;
         while (filled - at >= Chunker.FILES.most() || isEnd && at < filled) {
             int length = Chunker.FILES.cut(buffer, at, filled);

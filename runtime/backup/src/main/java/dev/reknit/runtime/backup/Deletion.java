@@ -3,10 +3,11 @@ package dev.reknit.runtime.backup;
 import java.util.List;
 
 /**
- * What {@link BackupRepository#delete} has done.
+ * The result of {@link BackupRepository#delete}.
  *
- * @param numbers of the backups that are gone, rising
- * @param freed by how many bytes the packs have shrunk
- * @param damage what is wrong with backups that are left, in words. If anything is, no room was freed, since nobody knows which pieces they need
+ * @param numbers the deleted backups, ascending
+ * @param freed the bytes by which the packs shrank
+ * @param damage the damage of the remaining backups. If there is any, no space was freed, because the chunks that they
+ *     need are unknown
  */
 public record Deletion(List<Long> numbers, long freed, List<String> damage) {}

@@ -4,7 +4,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -55,6 +54,22 @@ record Entry(
         return new Entry(path, kind, mode, user, group, modified, changed, file, size, target, content);
     }
 
+    /** Gives a file of a store, whose attributes hold positions instead, ordinary ones. */
+    Entry privateIn(Entry folder) {
+        return new Entry(
+                path,
+                kind,
+                folder.mode < 0 ? -1 : 0600,
+                folder.user,
+                folder.group,
+                folder.modified,
+                0,
+                0,
+                size,
+                target,
+                pieces);
+    }
+
     /** The same with what was read of it. */
     Entry with(ContentWriter.Stored read, boolean readAgain) {
         long seen = readAgain ? 0 : changed;
@@ -72,6 +87,10 @@ record Entry(
         out.writeLong(file);
         out.writeLong(size);
         write(out, target);
+        write(out, pieces);
+    }
+
+    static void write(DataOutputStream out, List<PieceId> pieces) throws IOException {
         out.writeInt(pieces.size());
         ByteBuffer id = ByteBuffer.allocate(PieceId.BYTES);
         for (PieceId each : pieces) {
@@ -107,13 +126,13 @@ record Entry(
     }
 
     static void write(DataOutputStream out, String text) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = FileNames.encode(text);
         out.writeInt(bytes.length);
         out.write(bytes);
     }
 
     static String text(DataInputStream in) throws IOException {
-        return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+        return FileNames.decode(in.readNBytes(in.readInt()));
     }
 
     /** The order in which a folder is gone through: each folder before what is in it, and that by its names. */

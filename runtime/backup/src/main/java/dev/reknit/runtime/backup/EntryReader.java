@@ -72,10 +72,7 @@ final class EntryReader implements Iterator<Entry> {
             while (bytes.available() == 0) {
                 byte[] last = rest;
                 if (pieces.hasNext()) {
-                    java.nio.ByteBuffer piece = reader.read(pieces.next());
-                    byte[] copy = new byte[piece.remaining()];
-                    piece.get(copy);
-                    bytes = new ByteArrayInputStream(copy);
+                    bytes = new ByteArrayInputStream(reader.bytes(pieces.next()));
                 } else if (last != null) {
                     rest = null;
                     bytes = new ByteArrayInputStream(last);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.backup;
 
+import java.io.File;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -7,9 +8,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Patterns of what a backup leaves out. One that begins with {@code /} is for paths from the folder; others are for these, and for names. */
 final class Exclusions {
+    private static final String ESCAPE_OR_CLASS = "\\\\.|\\[[^]]*]";
+    private static final Pattern TOKEN =
+            Pattern.compile("(?s)" + ESCAPE_OR_CLASS + "|\\{(?:" + ESCAPE_OR_CLASS + "|[^}])*}|\\*\\*|.");
+
     private Exclusions() {}
 
     /** Patterns as users write them, also with a path from the working directory or an absolute one, in a form that holds wherever the folder is. */
@@ -21,6 +28,10 @@ final class Exclusions {
             String plain = pattern.replaceFirst("^\\./", "");
             String absolute = plain.startsWith("/") ? plain : Path.of("").toAbsolutePath() + "/" + plain;
             all.add(plain.equals(pattern) ? pattern : "/" + plain);
+            // Recorded as a pattern of its own, so that the patterns in existing backups keep their meaning.
+            if (plain.matches("/?\\*\\*/.+")) {
+                all.add("/" + plain.replaceFirst("^/?(\\*\\*/)+", ""));
+            }
             if (pattern.contains("/") && absolute.startsWith(folder)) {
                 all.add("/" + absolute.substring(folder.length()));
             }
@@ -33,13 +44,42 @@ final class Exclusions {
      *
      * @throws IllegalArgumentException if a pattern is none
      */
-    static Predicate<Path> matching(List<String> patterns) {
-        Predicate<Path> any = path -> false;
+    static Predicate<String> matching(List<String> patterns) {
+        Predicate<String> any = path -> false;
         for (String each : patterns) {
             boolean isAnchored = each.startsWith("/");
-            PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + each.substring(isAnchored ? 1 : 0));
-            any = any.or(path -> matcher.matches(path) || (!isAnchored && matcher.matches(path.getFileName())));
+            Predicate<String> matcher =
+                    regex(each.substring(isAnchored ? 1 : 0)).asMatchPredicate();
+            any = any.or(path -> matcher.test(path) || (!isAnchored && matcher.test(FileNames.last(path))));
         }
         return any;
+    }
+
+    /** The JDK's matcher only checks the syntax here: it would see names as the locale decodes them. */
+    private static Pattern regex(String glob) {
+        PathMatcher unused = FileSystems.getDefault().getPathMatcher("glob:" + glob);
+        return Pattern.compile(
+                translate(glob, false), Pattern.DOTALL | (File.separatorChar == '/' ? 0 : Pattern.CASE_INSENSITIVE));
+    }
+
+    private static String translate(String glob, boolean inGroup) {
+        return TOKEN.matcher(glob)
+                .results()
+                .map(each -> token(each.group(), inGroup))
+                .collect(Collectors.joining());
+    }
+
+    private static String token(String token, boolean inGroup) {
+        return switch (token.charAt(0)) {
+            case '*' -> token.length() == 1 ? "[^/]*" : ".*";
+            case '?' -> "[^/]";
+            case ',' -> inGroup ? "|" : ",";
+            case '\\' -> Pattern.quote(token.substring(1));
+            case '{' -> "(?:" + translate(token.substring(1, token.length() - 1), true) + ")";
+            case '[' ->
+                "(?!/)["
+                        + token.substring(1).replaceAll("[\\\\\\[&^]", "\\\\$0").replaceFirst("^!", "^");
+            default -> Pattern.quote(token);
+        };
     }
 }

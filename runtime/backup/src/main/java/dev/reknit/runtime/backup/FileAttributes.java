@@ -3,12 +3,13 @@ package dev.reknit.runtime.backup;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,9 +31,27 @@ final class FileAttributes {
     private static final int FILE = 0100000;
     private static final int LINK = 0120000;
 
-    private static final char UNDECODABLE = 0xFFFD;
+    static final FileAttribute<?>[] PRIVATE_FILE = permissions("rw-------");
+    static final FileAttribute<?>[] PRIVATE_FOLDER = permissions("rwx------");
 
     private FileAttributes() {}
+
+    private static FileAttribute<?>[] permissions(String text) {
+        return UNIX
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text))}
+                : new FileAttribute<?>[0];
+    }
+
+    /** Withdraws from an existing file or folder the access that others will not have once it is restored. */
+    static void restrict(Path path, Entry entry) throws IOException {
+        Found now = read(path, "");
+        if (UNIX && entry.mode() >= 0 && now != null) {
+            int allowed = now.entry().mode() & (OWNER | (now.entry().group() == entry.group() ? entry.mode() : 0));
+            if (allowed != now.entry().mode()) {
+                Files.setAttribute(path, "unix:mode", allowed);
+            }
+        }
+    }
 
     /**
      * What was found.
@@ -91,7 +110,7 @@ final class FileAttributes {
     }
 
     private static String target(Entry.Kind kind, Path path) throws IOException {
-        return kind == Entry.Kind.LINK ? Files.readSymbolicLink(path).toString() : "";
+        return kind == Entry.Kind.LINK ? FileNames.text(Files.readSymbolicLink(path)) : "";
     }
 
     private static long nanos(FileTime time) {
@@ -117,7 +136,10 @@ final class FileAttributes {
         }
     }
 
-    private static void restoreOwners(Path path, Entry entry) throws IOException {
+    static void restoreOwners(Path path, Entry entry) throws IOException {
+        if (!UNIX || entry.mode() < 0) {
+            return;
+        }
         Map<String, Object> now = Files.readAttributes(path, "unix:uid,gid", LinkOption.NOFOLLOW_LINKS);
         if (value(now, "uid", Integer.class) == entry.user() && value(now, "gid", Integer.class) == entry.group()) {
             return;
@@ -127,17 +149,6 @@ final class FileAttributes {
             Files.setAttribute(path, "unix:gid", entry.group(), LinkOption.NOFOLLOW_LINKS);
         } catch (IOException onlyRootMay) {
             // The files belong to whoever restores them.
-        }
-    }
-
-    /** Whether the name of a file, as a text, leads to that file. */
-    static boolean hasName(Path path) {
-        String name = path.getFileName().toString();
-        try {
-            return (name.indexOf(UNDECODABLE) < 0 && name.indexOf('?') < 0)
-                    || path.resolveSibling(name).equals(path);
-        } catch (InvalidPathException undecodable) {
-            return false;
         }
     }
 

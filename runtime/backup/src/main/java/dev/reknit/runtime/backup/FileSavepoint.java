@@ -3,6 +3,7 @@ package dev.reknit.runtime.backup;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,7 @@ final class FileSavepoint {
 
     private final Path path;
     private final Shelf shelf;
+    private Predicate<String> excluded = any -> false;
 
     /** Null if there was nothing. */
     private @Nullable Backup backup;
@@ -44,7 +47,7 @@ final class FileSavepoint {
         Shelf(Path place) {
             this.place = place;
             this.folder = DiskFolder.open(place);
-            this.backups = BackupRepository.open(folder, null);
+            this.backups = BackupRepository.open(folder, null).forSavepoints();
         }
     }
 
@@ -75,7 +78,8 @@ final class FileSavepoint {
     }
 
     /** Makes the backup; if a dead process has left one, passes on the command that restores it. */
-    void take(Consumer<String> onInterrupted) throws IOException {
+    void take(List<String> exclude, Consumer<String> onInterrupted) throws IOException {
+        excluded = Exclusions.matching(Exclusions.from(path, exclude));
         synchronized (shelf) {
             if (shelf.users == 1 && shelf.folder.list().contains(UNDER_WAY)) {
                 shelf.backups.backups().stream()
@@ -87,7 +91,7 @@ final class FileSavepoint {
             if (!Files.exists(path)) {
                 return;
             }
-            BackupOptions all = new BackupOptions(BackupKind.INCREMENTAL, "", List.of(), progress -> {}, problem -> {
+            BackupOptions all = new BackupOptions(BackupKind.INCREMENTAL, "", exclude, progress -> {}, problem -> {
                 throw new StoreException(problem, null);
             });
             Backup made = shelf.backups.backUp(path, FileSavepoint::isOurs, all);
@@ -102,8 +106,10 @@ final class FileSavepoint {
     }
 
     /** Stores and backups have their own history, and may be open. */
-    private static boolean isOurs(Path folder) {
-        return folder.toString().endsWith(SUFFIX) || StoreFolders.isOne(folder);
+    private static boolean isOurs(Path file) {
+        return file.toString().endsWith(SUFFIX)
+                || StoreFolders.isOne(file)
+                || (StoreLayout.isOwn("" + file.getFileName()) && StoreFolders.isOne(file.resolveSibling("")));
     }
 
     /** Makes the files what they were. If that fails, the backup is kept. */
@@ -111,14 +117,15 @@ final class FileSavepoint {
         Backup before = backup;
         if (before == null) {
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-                FolderRestore.delete(path, FileSavepoint::isOurs);
+                FolderRestore.delete(
+                        path,
+                        each -> isOurs(each) || (!each.equals(path) && excluded.test(FileNames.between(path, each))));
             }
             return;
         }
         synchronized (shelf) {
             try {
-                shelf.backups.restore(
-                        before, "", path, FolderRestore.Existing.TRUSTED, FileSavepoint::isOurs, progress -> {});
+                shelf.backups.rollBack(before, path, FileSavepoint::isOurs);
             } catch (StoreException failure) {
                 shelf.clearsMark = false;
                 throw new StoreException(failure.getMessage() + " " + wayBack(before), failure);

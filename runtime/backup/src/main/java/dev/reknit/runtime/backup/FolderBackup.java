@@ -1,20 +1,27 @@
 package dev.reknit.runtime.backup;
 
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
+import dev.reknit.runtime.store.PackedRecord;
+import dev.reknit.runtime.store.ReadOnlyFolder;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Goes through a folder of the user's, each folder before what is in it, and that by its names. */
 final class FolderBackup {
@@ -29,6 +36,7 @@ final class FolderBackup {
     private final BackupOptions options;
     private final KnownFiles known;
     private final BackupWriter writer;
+    private long position;
 
     /** By device and number, the first path of files that have several. */
     private final Map<List<Long>, String> names = new HashMap<>();
@@ -36,15 +44,17 @@ final class FolderBackup {
     FolderBackup(Path root, Predicate<Path> leftOut, BackupOptions options, KnownFiles known, BackupWriter writer) {
         this.root = root;
         writer.exclude(Exclusions.from(root, options.excluded()));
-        Predicate<Path> excluded = Exclusions.matching(writer.excluded());
-        this.leftOut =
-                options.excluded().isEmpty() ? leftOut : leftOut.or(path -> excluded.test(root.relativize(path)));
+        Predicate<String> excluded = Exclusions.matching(writer.excluded());
+        this.leftOut = options.excluded().isEmpty()
+                ? leftOut
+                : leftOut.or(path -> excluded.test(FileNames.between(root, path)));
         this.options = options;
         this.known = known;
         this.writer = writer;
     }
 
-    void run() throws IOException {
+    /** Returns the last position of the log if the folder itself is a store, else 0. */
+    long run() throws IOException {
         FileAttributes.Found found = FileAttributes.read(root, "");
         if (found == null) {
             throw new IOException(root + " is neither a folder nor a file");
@@ -53,6 +63,7 @@ final class FolderBackup {
             writer.expect(size);
             add(root, found);
         }
+        return position;
     }
 
     private void add(Path path, FileAttributes.Found found) throws IOException {
@@ -65,27 +76,51 @@ final class FolderBackup {
     }
 
     private void addFolder(Path folder, Entry entry) throws IOException {
-        List<String> children = new ArrayList<>();
+        SortedSet<String> children = new TreeSet<>();
+        boolean isStore = false;
         try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
-            for (Path each : all) {
-                if (FileAttributes.hasName(each)) {
-                    children.add(each.getFileName().toString());
-                } else {
-                    miss(
-                            entry.path(),
-                            each,
-                            "its name is not in " + System.getProperty("sun.jnu.encoding")
-                                    + ". Rename it, or set LC_ALL to a locale that fits, such as C.UTF-8 for names in UTF-8");
-                }
-            }
+            all.forEach(each -> children.add(FileNames.text(each.getFileName())));
+            isStore = children.stream().anyMatch(StoreLayout::isData) && StoreLayout.isStore(folder);
         } catch (IOException | DirectoryIteratorException e) {
             miss(entry.path(), folder, e.toString());
         }
         writer.add(entry);
-        Collections.sort(children);
-        String prefix = entry.path().isEmpty() ? "" : entry.path() + "/";
+        Map<String, Entry> ofStore = isStore ? addStore(folder, entry.path(), children) : Map.of();
         for (String each : children) {
-            addChild(folder.resolve(each), prefix + each);
+            Entry stored = ofStore.get(each);
+            if (stored != null) {
+                writer.add(stored);
+            } else {
+                addChild(folder.resolve(FileNames.path(each)), FileNames.join(entry.path(), each));
+            }
+        }
+    }
+
+    /**
+     * Replaces a store's files among the children by a consistent set. A store is whole or absent: a pattern such as
+     * {@code *.log} does not take its journal away.
+     */
+    private Map<String, Entry> addStore(Path folder, String path, Set<String> children) throws IOException {
+        boolean isExcluded = Stream.concat(
+                        Stream.of(StoreLayout.LOCK), children.stream().filter(StoreLayout::isData))
+                .map(folder::resolve)
+                .allMatch(leftOut);
+        children.removeIf(StoreLayout::isOwn);
+        if (isExcluded) {
+            return Map.of();
+        }
+        StoreBackup store = known.store(new ReadOnlyFolder(folder), path, writer);
+        try {
+            Map<String, Entry> files = store.run();
+            children.addAll(files.keySet());
+            position = path.isEmpty() ? store.position() : position;
+            return files;
+        } catch (StoreCorruptException | AccessDeniedException e) {
+            if (path.isEmpty()) {
+                throw e;
+            }
+            miss(path, folder, "" + e.getMessage());
+            return Map.of();
         }
     }
 
@@ -95,7 +130,9 @@ final class FolderBackup {
     }
 
     private void addChild(Path path, String name) throws IOException {
-        if (leftOut.test(path) || (name.endsWith("lock") && StoreFolders.isLock(path))) {
+        if (leftOut.test(path)
+                || (name.endsWith("lock") && StoreFolders.isLock(path))
+                || StoreFolders.isLostAndFound(path)) {
             return;
         }
         FileAttributes.Found found;
@@ -140,12 +177,12 @@ final class FolderBackup {
             long begun = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
             ContentWriter.Stored stored;
             FileAttributes.Found after;
-            try (FileInputStream in = new FileInputStream(path.toFile())) {
-                stored = writer.store(in::read, before.size());
+            try (InputStream in = open(path)) {
+                stored = writer.store(in::read, before.size(), PackedRecord::fastest);
                 after = FileAttributes.read(path, before.path());
-            } catch (FileNotFoundException | NoSuchFileException | ContentWriter.UnreadableException e) {
+            } catch (NoSuchFileException | ContentWriter.UnreadableException e) {
                 if (Files.exists(path)) {
-                    miss(found.path(), path, "" + e.getMessage());
+                    miss(found.path(), path, "" + Objects.requireNonNullElse(e.getCause(), e));
                 }
                 return false;
             }
@@ -163,5 +200,13 @@ final class FolderBackup {
 
     private static boolean isRecent(Entry entry, long begun) {
         return Math.max(entry.modified(), entry.changed()) > begun - CLOCK_NANOS;
+    }
+
+    private static InputStream open(Path path) throws ContentWriter.UnreadableException {
+        try {
+            return Files.newInputStream(path);
+        } catch (IOException e) {
+            throw new ContentWriter.UnreadableException(e);
+        }
     }
 }

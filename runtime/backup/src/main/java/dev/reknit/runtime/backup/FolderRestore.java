@@ -1,12 +1,18 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreException;
-import java.io.FileInputStream;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.UnfinishedRestore;
+import dev.reknit.runtime.store.internal.Parallel;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -15,24 +21,33 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts files back as a backup has them. A file is written beside its place and renamed, so at any moment it is the old one or the new one. Times
- * and permissions of folders come last, when nothing is written into them any more.
+ * Restores files. A file that replaces another is written beside it, fsynced and renamed, so at any moment it is the old
+ * or the new one. Files and folders are private until they are complete. Fsyncs are batched, and the times and
+ * permissions of folders come last.
  */
 final class FolderRestore {
     private static final String UNBORN = ".reknit-restore";
     private static final long TOLD_BYTES = 1 << 20;
 
+    private static final int OTHERS_ENTER = 0001;
+    private static final int BATCH_FILES = 256;
+    private static final long BATCH_BYTES = 64 << 20;
+
+    private final Selection selection;
     private final Iterable<Entry> entries;
     private final PieceReader reader;
     private final String wanted;
@@ -43,6 +58,16 @@ final class FolderRestore {
 
     /** The folders that are gone through, the innermost first, with the names of what belongs there. */
     private final Deque<Open> open = new ArrayDeque<>();
+
+    private final List<Open> finished = new ArrayList<>();
+
+    /** Files that are written and not yet fsynced. */
+    private final List<Written> batch = new ArrayList<>();
+
+    private long batchBytes;
+
+    /** The stores that are being restored, locked and marked as unfinished, by their paths in the backup. */
+    private final Map<String, DiskFolder> stores = new HashMap<>();
 
     private final Set<String> damaged = new LinkedHashSet<>();
     private @Nullable StoreException damage;
@@ -67,46 +92,33 @@ final class FolderRestore {
         TRUSTED
     }
 
-    private record Open(Path path, Entry entry, Set<String> names) {}
+    private record Open(Path path, Entry entry, Set<Path> names, boolean isNew) {}
 
-    /**
-     * Creates one.
-     *
-     * @param spared what stays though the backup does not have it
-     */
-    FolderRestore(
-            Iterable<Entry> entries,
-            PieceReader reader,
-            String wanted,
-            Path target,
-            Existing existing,
-            Predicate<Path> spared,
-            Consumer<BackupProgress> progress) {
-        this.entries = entries;
+    private record Written(FileChannel channel, Path file, Path place) {}
+
+    /** Prepares the restore of a selection. */
+    FolderRestore(Selection selection, PieceReader reader, Existing existing, Consumer<BackupProgress> progress) {
+        this.selection = selection;
+        this.entries = selection.manifest().entries(reader);
         this.reader = reader;
-        this.wanted = wanted;
-        this.target = target;
+        this.wanted = selection.wanted();
+        this.target = selection.target();
         this.existing = existing;
-        this.spared = spared;
+        this.spared = selection::spares;
         this.progress = progress;
     }
 
-    BackupProgress run(long expected) throws IOException {
+    BackupProgress run() throws IOException {
         checkIsFree();
         if (existing == Existing.COMPARED) {
             StoreFolders.refuseOpen(target, spared);
+            verifyReplacedStores();
         }
-        this.expected = expected;
-        for (Entry entry : entries) {
-            if (isWanted(entry.path())) {
-                tryToPut(entry);
-                files++;
-                bytes += entry.size();
-                tell(bytes);
-            }
-        }
-        while (!open.isEmpty()) {
-            finish(open.pop());
+        expected = selection.manifest().backup().bytes();
+        try {
+            putAll();
+        } finally {
+            release();
         }
         if (damage != null) {
             throw new StoreException(
@@ -127,34 +139,115 @@ final class FolderRestore {
         }
     }
 
-    private void checkIsFree() throws IOException {
+    private void putAll() throws IOException {
+        for (Entry entry : entries) {
+            if (selection.includes(entry)) {
+                tryToPut(entry);
+                files++;
+                bytes += entry.size();
+                tell(bytes);
+            }
+        }
+        while (!open.isEmpty()) {
+            finish(open.pop());
+        }
+        flush();
+        for (Map.Entry<String, DiskFolder> each : stores.entrySet()) {
+            if (damaged.stream()
+                    .noneMatch(path -> selection.isStoreFile(path)
+                            && FileNames.parent(path).equals(each.getKey()))) {
+                new UnfinishedRestore(each.getValue()).finish();
+            }
+            Files.delete(each.getValue().path().resolve(StoreLayout.LOCK));
+        }
+        List<Path> changed = new ArrayList<>();
+        for (Open each : finished) {
+            if (!isTrusted(each.path(), each.entry())) {
+                restoreAttributes(each);
+                changed.add(each.path());
+            }
+        }
+        if (target.getParent() != null) {
+            changed.add(target.getParent());
+        }
+        Parallel.map(changed, Parallel.FSYNCS, FolderRestore::sync);
+    }
+
+    private void restoreAttributes(Open folder) throws IOException {
+        try {
+            FileAttributes.restore(folder.path(), folder.entry());
+        } catch (FileSystemException e) {
+            checkIsVolume(folder.path(), folder.entry(), e);
+        }
+    }
+
+    /** The root of a volume often belongs to root. It may keep its attributes, unless that would expose files. */
+    private void checkIsVolume(Path folder, Entry entry, FileSystemException refused) throws IOException {
+        FileAttributes.Found now = FileAttributes.read(folder, "");
+        if (!folder.equals(target) || now == null || (now.entry().mode() & ~entry.mode() & OTHERS_ENTER) != 0) {
+            throw new IOException(
+                    "the permissions of " + folder + " cannot be set. Restore as its owner, or into a new folder",
+                    refused);
+        }
+    }
+
+    /** A store is replaced as a whole, so its backup is read once before anything is changed. */
+    private void verifyReplacedStores() throws IOException {
+        for (Entry each : entries) {
+            if (selection.includes(each) && selection.isStoreFile(each.path())) {
+                for (PieceId piece : each.pieces()) {
+                    ByteBuffer unused = reader.read(piece);
+                }
+            }
+        }
+    }
+
+    private void flush() throws IOException {
+        Parallel.map(batch, Parallel.FSYNCS, each -> {
+            try (FileChannel channel = each.channel()) {
+                channel.force(true);
+            }
+            return true;
+        });
+        for (Written each : batch) {
+            if (!each.file().equals(each.place())) {
+                clear(each.place());
+                Files.move(
+                        each.file(), each.place(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        batch.clear();
+        batchBytes = 0;
+    }
+
+    private void release() throws IOException {
+        for (Written each : batch) {
+            each.channel().close();
+            if (!each.file().equals(each.place())) {
+                Files.deleteIfExists(each.file());
+            }
+        }
+        for (DiskFolder each : stores.values()) {
+            each.close();
+        }
+    }
+
+    void checkIsFree() throws IOException {
         if (existing != Existing.REFUSED || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
-        if (Files.isDirectory(target)) {
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(target)) {
-                if (!all.iterator().hasNext()) {
-                    return;
-                }
-            }
+        if (Files.isDirectory(target)
+                && SharedFiles.list(target).stream()
+                        .allMatch(each -> each.equals(StoreLayout.LOST_AND_FOUND)
+                                || (selection.besideStore() && StoreLayout.isOwn(each)))) {
+            return;
         }
         throw new FileAlreadyExistsException(
                 target.toString(), null, "something is there. Name another place, or have it replaced");
     }
 
     private boolean isWanted(String path) {
-        return wanted.isEmpty() || path.equals(wanted) || path.startsWith(wanted + "/");
-    }
-
-    private Path place(String path) throws IOException {
-        Path place = path.equals(wanted)
-                ? target
-                : target.resolve(wanted.isEmpty() ? path : path.substring(wanted.length() + 1))
-                        .normalize();
-        if (!place.startsWith(target)) {
-            throw new IOException("it has a path that leads out of its folder: " + path);
-        }
-        return place;
+        return FileNames.isWithin(path, wanted);
     }
 
     /** A file of which the backups are damaged stays as it is, and the others go on. */
@@ -168,17 +261,16 @@ final class FolderRestore {
             damage = damage == null ? e : damage;
             damaged.add(entry.path());
             placed.remove(entry.target());
-            Files.deleteIfExists(place(entry.path()).resolveSibling(UNBORN));
         }
     }
 
     private void put(Entry entry) throws IOException {
-        Path place = place(entry.path());
+        Path place = selection.place(entry.path());
         while (!open.isEmpty() && !place.startsWith(open.peek().path())) {
             finish(open.pop());
         }
         if (!open.isEmpty()) {
-            open.peek().names().add(place.getFileName().toString());
+            open.peek().names().add(place.getFileName());
         } else if (place.getParent() != null) {
             Files.createDirectories(place.getParent());
         }
@@ -194,39 +286,66 @@ final class FolderRestore {
         }
         switch (entry.kind()) {
             case FOLDER -> putFolder(place, entry);
-            case FILE -> putFile(place, entry);
+            case FILE ->
+                putFile(
+                        place,
+                        selection.isStoreFile(entry.path()) && !open.isEmpty()
+                                ? entry.privateIn(open.element().entry())
+                                : entry);
             case LINK -> putLink(place, entry);
             case SAME -> putSame(place, entry);
         }
     }
 
     private void putFolder(Path place, Entry entry) throws IOException {
-        if (!Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
+        boolean isNew = !Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS);
+        if (isNew) {
             Files.deleteIfExists(place);
-            Files.createDirectory(place);
-        }
-        if (!Files.isWritable(place)) {
+            Files.createDirectory(place, FileAttributes.PRIVATE_FOLDER);
+        } else if (!Files.isWritable(place)) {
             FileAttributes.open(place);
+        } else {
+            try {
+                FileAttributes.restrict(place, entry);
+            } catch (FileSystemException e) {
+                checkIsVolume(place, entry, e);
+            }
         }
-        open.push(new Open(place, entry, new HashSet<>()));
+        Set<Path> names = new HashSet<>();
+        if (selection.manifest().origin().hasStoreAt(entry.path())) {
+            if (selection.restoresStoreAt(entry.path())) {
+                DiskFolder store = DiskFolder.open(place);
+                stores.put(entry.path(), store);
+                UnfinishedRestore unfinished = new UnfinishedRestore(store);
+                unfinished.begin("");
+                unfinished.clear();
+            }
+            for (String each : SharedFiles.list(place)) {
+                if (StoreLayout.isOwn(each)) {
+                    names.add(FileNames.path(each));
+                    FileAttributes.restoreOwners(place.resolve(each), entry);
+                }
+            }
+        }
+        open.push(new Open(place, entry, names, isNew));
     }
 
-    /** Deletes what was not there, and gives the folder its permissions and time. */
+    /** Deletes the files that the backup does not have. */
     private void finish(Open folder) throws IOException {
-        List<Path> others = new ArrayList<>();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(folder.path())) {
-            all.forEach(each -> {
-                if (!folder.names().contains(each.getFileName().toString())) {
-                    others.add(each);
+        finished.add(folder);
+        if (!folder.isNew()) {
+            for (Path each : children(folder.path())) {
+                if (!folder.names().contains(each.getFileName())
+                        && batch.stream().noneMatch(written -> written.file().equals(each))) {
+                    delete(each, spared);
                 }
-            });
+            }
         }
-        for (Path each : others) {
-            delete(each, spared);
-        }
-        if (!isTrusted(folder.path(), folder.entry()) || !others.isEmpty()) {
-            sync(folder.path());
-            FileAttributes.restore(folder.path(), folder.entry());
+    }
+
+    static List<Path> children(Path folder) throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.sorted().toList();
         }
     }
 
@@ -240,17 +359,19 @@ final class FolderRestore {
                 && entry.mode() == found.entry().mode();
     }
 
-    private static void sync(Path folder) {
+    private static boolean sync(Path folder) {
         try (FileChannel channel = FileChannel.open(folder)) {
             channel.force(true);
+            return true;
         } catch (IOException unsupported) {
+            return false;
             // Not every file system can do that for a folder.
         }
     }
 
     /** Deletes a file or folder, but for what is spared, and what no backup can have, such as sockets; whether all is gone. */
     static boolean delete(Path path, Predicate<Path> spared) throws IOException {
-        if (spared.test(path) || !FileAttributes.hasName(path) || FileAttributes.read(path, "") == null) {
+        if (spared.test(path) || FileAttributes.read(path, "") == null) {
             return false;
         }
         boolean isEmpty = true;
@@ -268,20 +389,22 @@ final class FolderRestore {
     }
 
     private void putFile(Path place, Entry entry) throws IOException {
-        if (isTrusted(place, entry)) {
+        boolean isNew = !open.isEmpty() && open.element().isNew();
+        if (!isNew && isTrusted(place, entry)) {
             return;
         }
-        if (isThere(place, entry)) {
+        if (!isNew && isThere(place, entry)) {
             FileAttributes.restore(place, entry);
-        } else if (isSameFile(place, entry)) {
-            write(place, entry, StandardOpenOption.WRITE);
-            FileAttributes.restore(place, entry);
+        } else if (!isNew && isSameFile(place, entry)) {
+            FileAttributes.restrict(place, entry);
+            write(place, place, entry, StandardOpenOption.WRITE);
         } else {
-            Path unborn = unborn(place);
-            write(unborn, entry, StandardOpenOption.CREATE_NEW);
-            FileAttributes.restore(unborn, entry);
-            clear(place);
-            Files.move(unborn, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            // In a new folder, a file that takes a single write needs no temporary name.
+            write(
+                    isNew && entry.pieces().size() <= 1 ? place : unborn(place),
+                    place,
+                    entry,
+                    StandardOpenOption.CREATE_NEW);
         }
     }
 
@@ -294,8 +417,8 @@ final class FolderRestore {
                 && found.entry().file() == entry.file();
     }
 
-    private static Path unborn(Path place) throws IOException {
-        Path unborn = place.resolveSibling(UNBORN);
+    private Path unborn(Path place) throws IOException {
+        Path unborn = place.resolveSibling(UNBORN + batch.size());
         Files.deleteIfExists(unborn);
         return unborn;
     }
@@ -307,17 +430,41 @@ final class FolderRestore {
         }
     }
 
-    private void write(Path file, Entry entry, StandardOpenOption how) throws IOException {
-        try (FileChannel out = FileChannel.open(file, how, StandardOpenOption.WRITE)) {
-            long written = 0;
-            for (PieceId each : entry.pieces()) {
-                ByteBuffer piece = reader.read(each);
-                while (piece.hasRemaining()) {
-                    written += out.write(piece);
-                }
-                tell(bytes + written);
+    private void write(Path file, Path place, Entry entry, StandardOpenOption how) throws IOException {
+        FileChannel out =
+                FileChannel.open(file, EnumSet.of(how, StandardOpenOption.WRITE), FileAttributes.PRIVATE_FILE);
+        try {
+            fill(out, entry);
+            if (how == StandardOpenOption.WRITE) {
+                out.truncate(entry.size());
             }
-            out.truncate(written).force(false);
+            FileAttributes.restore(file, entry);
+        } catch (IOException | RuntimeException e) {
+            out.close();
+            if (how == StandardOpenOption.CREATE_NEW) {
+                Files.delete(file);
+            }
+            throw e;
+        }
+        batch.add(new Written(out, file, place));
+        batchBytes += entry.size();
+        if (batch.size() >= BATCH_FILES || batchBytes >= BATCH_BYTES) {
+            flush();
+        }
+    }
+
+    /** The last segment of a log is stored without its trailing zeros. */
+    private void fill(FileChannel out, Entry entry) throws IOException {
+        long written = 0;
+        Iterator<PieceId> pieces = entry.pieces().iterator();
+        while (pieces.hasNext() || written < entry.size()) {
+            ByteBuffer piece = pieces.hasNext()
+                    ? reader.read(pieces.next())
+                    : ByteBuffer.allocate((int) Math.min(TOLD_BYTES, entry.size() - written));
+            while (piece.hasRemaining()) {
+                written += out.write(piece);
+            }
+            tell(bytes + written);
         }
     }
 
@@ -331,14 +478,18 @@ final class FolderRestore {
                 || found.names() > 1) {
             return false;
         }
-        try (FileInputStream in = new FileInputStream(place.toFile())) {
+        return hasContent(place, entry, reader);
+    }
+
+    static boolean hasContent(Path file, Entry entry, PieceReader reader) {
+        try (InputStream in = Files.newInputStream(file)) {
             for (PieceId each : entry.pieces()) {
                 if (!PieceId.of(ByteBuffer.wrap(in.readNBytes(reader.length(each))))
                         .equals(each)) {
                     return false;
                 }
             }
-            return true;
+            return in.read() < 0;
         } catch (IOException unreadable) {
             return false;
         }
@@ -346,7 +497,7 @@ final class FolderRestore {
 
     private void putLink(Path place, Entry entry) throws IOException {
         Path unborn = unborn(place);
-        Files.createSymbolicLink(unborn, unborn.getFileSystem().getPath(entry.target()));
+        Files.createSymbolicLink(unborn, FileNames.path(entry.target()));
         FileAttributes.restore(unborn, entry);
         clear(place);
         Files.move(unborn, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -354,11 +505,13 @@ final class FolderRestore {
 
     /** The first name may be one that was not wanted; then the first one that is gets the content. */
     private void putSame(Path place, Entry entry) throws IOException {
-        Path first = isWanted(entry.target()) ? place(entry.target()) : placed.putIfAbsent(entry.target(), place);
+        Path first =
+                isWanted(entry.target()) ? selection.place(entry.target()) : placed.putIfAbsent(entry.target(), place);
         if (first == null) {
             putFile(place, outside(entry.target()));
             return;
         }
+        flush();
         Path unborn = unborn(place);
         Files.createLink(unborn, first);
         clear(place);

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +14,18 @@ import org.jspecify.annotations.Nullable;
 final class KnownFiles {
     private final List<EntryReader> lists;
     private final PieceIndex index;
+    private final List<Manifest> bases;
+    private final PieceReader reader;
+    private final @Nullable KeyProvider keys;
 
-    KnownFiles(List<EntryReader> lists, PieceIndex index) {
-        this.lists = lists;
-        this.index = index;
+    KnownFiles(List<Manifest> bases, PieceReader reader, @Nullable KeyProvider keys) {
+        this.bases = bases;
+        this.reader = reader;
+        this.keys = keys;
+        lists = bases.stream()
+                .map(each -> new EntryReader(each.list(), each.rest(), reader))
+                .toList();
+        index = reader.index();
     }
 
     /** The same file with its content; null if it has to be read. Asked in the order of the paths. */
@@ -36,16 +46,13 @@ final class KnownFiles {
         return unchanged;
     }
 
-    /** All that the last backup has, for a few files in any order. */
-    Map<String, Entry> byPath() {
-        Map<String, Entry> all = new HashMap<>();
-        for (EntryReader each : lists) {
-            each.forEachRemaining(entry -> {
-                if (index.hasAll(entry.pieces())) {
-                    all.putIfAbsent(entry.path(), entry);
-                }
-            });
-        }
-        return all;
+    /** Prepares the backup of the store at a path from the source, with the files that are known of it. */
+    StoreBackup store(Folder store, String path, BackupWriter writer) {
+        Map<String, Entry> files = new HashMap<>();
+        bases.stream()
+                .flatMap(Manifest::stores)
+                .filter(each -> each.mark().path().equals(path))
+                .forEach(each -> each.files(reader).forEach(files::putIfAbsent));
+        return new StoreBackup(store, path, files, writer, reader, keys);
     }
 }

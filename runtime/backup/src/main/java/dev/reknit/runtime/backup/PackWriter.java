@@ -74,7 +74,7 @@ final class PackWriter implements AutoCloseable {
     PackWriter(PieceIndex index, Folder folder, @Nullable KeyProvider keys, int packBytes, Step afterPack) {
         this.index = index;
         this.folder = folder;
-        this.keys = keys;
+        this.keys = RepositoryKeys.writing(keys, index.key());
         this.packBytes = packBytes;
         this.afterPack = afterPack;
     }

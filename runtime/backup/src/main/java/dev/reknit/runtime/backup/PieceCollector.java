@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -126,40 +125,20 @@ final class PieceCollector {
                 }
             }
             writer.flush();
+            for (Pack pack : from) {
+                for (PieceId each : pack.isUnreadable ? List.<PieceId>of() : pack.needed.values()) {
+                    ByteBuffer unused = reader.read(each); // Verifies the new copy before the old one is deleted.
+                }
+            }
             return writer.stored();
         }
     }
 
     private static byte @Nullable [] read(PieceReader reader, PieceId id) throws IOException {
         try {
-            ByteBuffer piece = reader.read(id);
-            byte[] bytes = new byte[piece.remaining()];
-            piece.get(bytes);
-            return bytes;
+            return reader.bytes(id);
         } catch (StoreException | IllegalStateException unreadable) {
             return null;
         }
-    }
-
-    /**
-     * The pieces that backups need.
-     *
-     * @param damage takes, in words, each backup whose list of files cannot be read
-     */
-    Set<PieceId> needed(List<Backup.Manifest> all, List<String> damage) throws IOException {
-        Set<PieceId> needed = new HashSet<>();
-        try (PieceReader reader = new PieceReader(index, folder, keys)) {
-            for (Backup.Manifest each : all) {
-                needed.addAll(each.list());
-                try {
-                    new EntryReader(each.list(), each.rest(), reader)
-                            .forEachRemaining(entry -> needed.addAll(entry.pieces()));
-                } catch (StoreException e) {
-                    damage.add("the list of files of backup " + each.backup().number() + " cannot be read. "
-                            + e.getMessage());
-                }
-            }
-        }
-        return needed;
     }
 }

@@ -5,62 +5,136 @@ import dev.reknit.runtime.store.BackupFileReader;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.internal.Parallel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** Where each piece stands. One thread changes it, others may look meanwhile. */
+/**
+ * The place of each chunk. Chunks are deduplicated only among those under one key, so that a backup needs no key but its
+ * own and never rests on unencrypted data. An instance is the view for one key. One thread changes it; others may read.
+ */
 final class PieceIndex {
     /** In the last record of a pack: the id, the offset, the bytes that it takes there, and its length. */
     static final int ENTRY = PieceId.BYTES + 3 * Integer.BYTES;
 
-    private final Map<PieceId, Place> places = new ConcurrentHashMap<>();
-    private final List<StoreCorruptException> damage = new ArrayList<>();
-    private final List<Long> packs = new ArrayList<>();
-    private long lastPack;
+    private final Packs shared;
+    private final String key;
+    private final Map<PieceId, Place> places;
 
     /**
-     * Where a piece stands.
+     * The place of a chunk.
      *
-     * @param stored how many bytes it takes there
-     * @param length how many it has
+     * @param stored its size in the pack
+     * @param length its size when read
      */
     record Place(long pack, int offset, int stored, int length) {}
 
-    /** Reads what the packs in a folder say of themselves. A damaged one is left out, so that the next backup stores again what it had. */
+    /** The state that the views share. */
+    private static final class Packs {
+        final Map<String, Map<PieceId, Place>> byKey = new ConcurrentHashMap<>();
+        final Map<Long, String> keyIds = new ConcurrentSkipListMap<>();
+        final Map<Long, String> damage = new ConcurrentSkipListMap<>();
+        final Map<String, RuntimeException> lackingKeys = new ConcurrentHashMap<>();
+        List<Long> listed = List.of();
+        long last;
+        boolean isWritten;
+    }
+
+    private PieceIndex(Packs shared, String key) {
+        this.shared = shared;
+        this.key = key;
+        places = shared.byKey.computeIfAbsent(key, any -> new ConcurrentHashMap<>());
+    }
+
+    /** Reads the index of each pack. A damaged pack is left out, so that the next backup stores its chunks again. */
     static PieceIndex of(Folder folder, @Nullable KeyProvider keys) throws IOException {
-        PieceIndex index = new PieceIndex();
-        for (long each : BackupFile.PACK.in(folder)) {
-            index.lastPack = each;
-            try (BackupFileReader pack = BackupFileReader.open(folder, BackupFile.PACK, each, keys)) {
-                index.addAll(each, pack.last());
-                index.packs.add(each);
-            } catch (StoreCorruptException e) {
-                index.damage.add(e);
-            }
-        }
+        PieceIndex index = new PieceIndex(new Packs(), RepositoryKeys.current(keys));
+        index.refresh(folder, keys);
         return index;
     }
 
+    /** Reads the packs again if another process has added or deleted some, and returns whether it has. */
+    boolean refresh(Folder folder, @Nullable KeyProvider keys) throws IOException {
+        List<Long> now = shared.isWritten ? shared.listed : BackupFile.PACK.in(folder);
+        if (now.equals(shared.listed)) {
+            return false;
+        }
+        shared.listed = now;
+        shared.byKey.values().forEach(Map::clear);
+        shared.keyIds.clear();
+        shared.damage.clear();
+        now.forEach(this::skipTo);
+        if (Parallel.map(now, Catalog.readers(folder), each -> load(folder, keys, each))
+                .contains(false)) {
+            refresh(folder, keys);
+        }
+        return true;
+    }
+
+    private boolean load(Folder folder, @Nullable KeyProvider keys, long number) throws IOException {
+        try (BackupFileReader pack = BackupFileReader.open(folder, BackupFile.PACK, number, keys)) {
+            RuntimeException lacking = RepositoryKeys.lacking(pack, keys);
+            if (lacking == null) {
+                under(pack.keyId()).addAll(number, pack.last());
+            } else {
+                shared.lackingKeys.put(pack.keyId(), lacking);
+            }
+            shared.keyIds.put(number, pack.keyId());
+        } catch (StoreCorruptException e) {
+            shared.damage.put(number, "" + e.getMessage());
+        } catch (NoSuchFileException repacked) {
+            return false;
+        }
+        return true;
+    }
+
+    /** The later of two copies counts, because a damaged chunk is stored again. */
     private void addAll(long pack, ByteBuffer entries) {
         while (entries.remaining() >= ENTRY) {
-            PieceId id = PieceId.read(entries);
-            places.put(id, new Place(pack, entries.getInt(), entries.getInt(), entries.getInt()));
+            places.merge(
+                    PieceId.read(entries),
+                    new Place(pack, entries.getInt(), entries.getInt(), entries.getInt()),
+                    (one, other) -> one.pack > other.pack ? one : other);
         }
     }
 
-    /** The numbers of the packs that were whole when this was read. */
-    List<Long> packs() {
-        return packs;
+    PieceIndex under(String otherKey) {
+        return new PieceIndex(shared, otherKey);
     }
 
-    /** What was wrong with packs that were left out. */
-    List<StoreCorruptException> damage() {
-        return damage;
+    String key() {
+        return key;
+    }
+
+    /** Returns the ids of the keys of all packs. */
+    Set<String> keys() {
+        return new TreeSet<>(shared.keyIds.values());
+    }
+
+    /** Returns, by the id of the key, the failures for packs whose key was not given. */
+    Map<String, RuntimeException> lackingKeys() {
+        return shared.lackingKeys;
+    }
+
+    /** Returns the intact packs under this key, as they were when the index was read. */
+    List<Long> packs() {
+        return shared.keyIds.keySet().stream()
+                .filter(each -> key.equals(shared.keyIds.get(each)))
+                .toList();
+    }
+
+    /** Returns the damage of the packs that were left out, by their numbers. */
+    Map<Long, String> damage() {
+        return shared.damage;
     }
 
     boolean hasAll(List<PieceId> ids) {
@@ -71,9 +145,17 @@ final class PieceIndex {
         return places.containsKey(id);
     }
 
+    /** Falls back to other keys: backups that predate ids share chunks across keys. */
     @Nullable
     Place place(PieceId id) {
-        return places.get(id);
+        Place own = places.get(id);
+        return own != null
+                ? own
+                : shared.byKey.values().stream()
+                        .map(each -> each.get(id))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
     }
 
     void put(PieceId id, Place place) {
@@ -88,8 +170,16 @@ final class PieceIndex {
         return places;
     }
 
-    /** The number of the next pack. */
+    void skipTo(long usedPack) {
+        shared.last = Math.max(shared.last, usedPack);
+    }
+
+    long lastPack() {
+        return shared.last;
+    }
+
     long nextPack() {
-        return ++lastPack;
+        shared.isWritten = true;
+        return ++shared.last;
     }
 }

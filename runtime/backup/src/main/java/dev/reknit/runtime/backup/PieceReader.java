@@ -8,10 +8,12 @@ import dev.reknit.runtime.store.PackedRecord;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads pieces, and checks each against its id. For one thread. */
@@ -24,6 +26,8 @@ final class PieceReader implements AutoCloseable {
 
     /** The packs that were read last. */
     private final Map<Long, BackupFileReader> open = new LinkedHashMap<>(MOST_OPEN, 0.75F, true);
+
+    private LongConsumer onRead = bytes -> {};
 
     PieceReader(PieceIndex index, Folder folder, @Nullable KeyProvider keys) {
         this.index = index;
@@ -38,12 +42,49 @@ final class PieceReader implements AutoCloseable {
      * @throws StoreException if it is damaged or gone
      */
     ByteBuffer read(PieceId id) throws IOException {
+        while (true) {
+            try {
+                ByteBuffer piece = readOnce(id);
+                onRead.accept(piece.remaining());
+                return piece;
+            } catch (NoSuchFileException | StoreException e) {
+                if (!refresh()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Follows chunks that another process has moved to new packs. */
+    private boolean refresh() throws IOException {
+        close();
+        return index.refresh(folder, keys);
+    }
+
+    /** Returns a copy of a chunk. */
+    byte[] bytes(PieceId id) throws IOException {
+        ByteBuffer piece = read(id);
+        byte[] bytes = new byte[piece.remaining()];
+        piece.get(bytes);
+        return bytes;
+    }
+
+    /** Reports the size of each chunk that is read, so that a rate limit covers verification too. */
+    void onRead(LongConsumer listener) {
+        onRead = listener;
+    }
+
+    PieceIndex index() {
+        return index;
+    }
+
+    private ByteBuffer readOnce(PieceId id) throws IOException {
         PieceIndex.Place place = checkIsThere(id);
         ByteBuffer piece = pack(place.pack()).read(place.offset(), place.stored());
         if (!PieceId.of(piece).equals(id)) {
             throw new StoreException(
                     "The backups in " + folder + " are damaged: " + BackupFile.PACK.name(place.pack()) + ", at byte "
-                            + place.offset() + ": this is not the piece that it was",
+                            + place.offset() + ": the chunk does not match its hash",
                     null);
         }
         return piece;
@@ -58,9 +99,13 @@ final class PieceReader implements AutoCloseable {
     PieceIndex.Place checkIsThere(PieceId id) {
         PieceIndex.Place place = index.place(id);
         if (place == null) {
+            index.lackingKeys().values().stream().findFirst().ifPresent(lacking -> {
+                throw new StoreException(
+                        "Chunk " + id + " is in no readable pack of " + folder + ". " + lacking.getMessage(), null);
+            });
             throw new StoreException(
-                    "The backups in " + folder + " are damaged: piece " + id + " is in no whole pack. Which of them are"
-                            + " whole, says: reknit verify " + folder,
+                    "The backups in " + folder + " are damaged: chunk " + id
+                            + " is in no intact pack. To see the affected files, run: reknit verify " + folder,
                     null);
         }
         return place;

@@ -1,10 +1,13 @@
 package dev.reknit.runtime.backup;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.IsoFields;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,10 +16,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which backups of a folder are kept: {@code 24 hourly, 7 daily, 12 monthly} are the newest of each of the last 24 hours in which there were any, and so
- * on. A backup that one rule keeps is kept. So are the newest of all, and those with names.
+ * Rules that choose the backups of a source to keep, such as {@code within 2d, 7 daily, 12 monthly}. Immutable.
  *
- * <p>A bad backup does not push out a good one: the rules hold once more for those that have missed no file, and the last one before a loss is kept.
+ * <p>{@code 7 daily} keeps the newest backup of each of the last seven days that have any; likewise {@code latest},
+ * {@code hourly}, {@code weekly}, {@code monthly} and {@code yearly}. {@code within 2d} keeps all backups of the two
+ * days before the newest, and the one before them, so that every moment of that window can be restored.
+ *
+ * <p>The newest backup and named ones are always kept. The rules apply once more to the complete backups alone, so an
+ * incomplete backup never displaces a complete one.
  */
 public final class Retention {
     private static final Pattern RULE = Pattern.compile("(\\d{1,6}) +(\\w+)");
@@ -24,7 +31,10 @@ public final class Retention {
     /** Nothing but the newest, and those with names. */
     static final Retention NEWEST = new Retention("the newest", ZoneOffset.UTC);
 
+    private static final Pattern WINDOW = Pattern.compile("within +([1-9]\\d{0,4}) *(h|hours?|d|days?)");
+
     private final String text;
+    private Duration window = Duration.ZERO;
     private final ZoneId zone;
     private final List<Rule> rules = new ArrayList<>();
 
@@ -37,7 +47,7 @@ public final class Retention {
     }
 
     /**
-     * Reads rules with commas between them.
+     * Parses comma-separated rules, with the days of the system time zone.
      *
      * @throws IllegalArgumentException if it has another form
      */
@@ -45,10 +55,17 @@ public final class Retention {
         return of(text, ZoneId.systemDefault());
     }
 
-    /** The same with hours, days and the like of another zone. */
+    /** Parses rules whose hours, days and months are those of the given zone. */
     public static Retention of(String text, ZoneId zone) {
         Retention retention = new Retention(text, zone);
         for (String each : text.split(",", -1)) {
+            Matcher within = WINDOW.matcher(each.strip());
+            if (within.matches()) {
+                Duration length = Duration.ofHours(
+                        Long.parseLong(within.group(1)) * (within.group(2).startsWith("d") ? 24 : 1));
+                retention.window = Collections.max(List.of(retention.window, length));
+                continue;
+            }
             Matcher rule = RULE.matcher(each.strip());
             if (!rule.matches() || Integer.parseInt(rule.group(1)) == 0) {
                 throw refused(text);
@@ -74,7 +91,7 @@ public final class Retention {
     private static IllegalArgumentException refused(String text) {
         return new IllegalArgumentException("'" + text
                 + "' does not say which backups are kept; allowed: such as 24 hourly, 7 daily, 12 monthly, also latest, weekly"
-                + " and yearly");
+                + " and yearly, or a window such as within 7d or within 12h");
     }
 
     /** Those that are kept of the backups of one folder. */
@@ -91,7 +108,7 @@ public final class Retention {
         return kept;
     }
 
-    /** The log of a store has gone back, or more than half of a folder is gone. */
+    /** Covers backups that predate {@link SuddenLoss}, which names the backup before each loss. */
     private static boolean isLoss(Backup before, Backup after) {
         return before.isStore() ? after.position() < before.position() : after.bytes() < before.bytes() / 2;
     }
@@ -105,6 +122,12 @@ public final class Retention {
                 if (periods.add(rule.period().apply(backup.ended().atZone(zone)))) {
                     kept.add(backup);
                 }
+            }
+        }
+        for (int i = 0; i < oldestFirst.size() - 1 && !window.isZero(); i++) {
+            Instant start = oldestFirst.get(oldestFirst.size() - 1).ended().minus(window);
+            if (oldestFirst.get(i + 1).ended().isAfter(start)) {
+                kept.add(oldestFirst.get(i));
             }
         }
         oldestFirst.stream().filter(each -> !each.name().isEmpty()).forEach(kept::add);

@@ -1,8 +1,16 @@
 package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.PackedRecord;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.CopyAudit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,38 +18,111 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
-/** Backs up a store that may be in use. Its snapshots never change, so those that an earlier backup has are not read; the log is, each time. */
+/**
+ * Backs up a store that may be in use, and verifies the copy by reading it back. Immutable files that an earlier backup
+ * has are taken from there, so local damage to them does not propagate.
+ */
 final class StoreBackup {
     private static final int HEADER = 128;
 
     private final Folder store;
     private final Map<String, Entry> known;
     private final BackupWriter writer;
+    private final String path;
+    private final PieceReader reader;
+    private final @Nullable KeyProvider keys;
+    private final SortedMap<String, Entry> files = new TreeMap<>();
+    private long position;
+    private boolean audited = true;
     private final Map<String, Entry> taken = new HashMap<>();
 
-    StoreBackup(Folder store, KnownFiles known, BackupWriter writer) {
+    StoreBackup(
+            Folder store,
+            String path,
+            Map<String, Entry> known,
+            BackupWriter writer,
+            PieceReader reader,
+            @Nullable KeyProvider keys) {
         this.store = store;
-        this.known = known.byPath();
+        this.path = path;
+        this.known = known;
         this.writer = writer;
+        this.reader = reader;
+        this.keys = keys;
+    }
+
+    /** Stores the data files, and returns their entries by name, for the caller to add in its order. */
+    SortedMap<String, Entry> run() throws IOException {
+        if (path.isEmpty()) {
+            long size = StoreFiles.bytes(store);
+            writer.expect(() -> size);
+        }
+        Folder copy = copy();
+        List<Flaw> flaws;
+        try {
+            flaws = flaws(copy);
+        } catch (StoreException e) {
+            List<PieceId> pieces = files.values().stream()
+                    .flatMap(each -> each.pieces().stream())
+                    .toList();
+            if (new BackupVerification(reader, new ArrayList<>()).areWhole(pieces)) {
+                throw e;
+            }
+            writer.storedAgain();
+            copy = copy();
+            flaws = flaws(copy);
+        }
+        // An earlier backup may have a damaged file that has since been repaired.
+        if (known.keySet().removeAll(flaws.stream().map(Flaw::file).toList())) {
+            copy = copy();
+            flaws = flaws(copy);
+        }
+        for (Flaw each : flaws) {
+            writer.miss(FileNames.join(path, each.file()));
+            writer.problem("The store in " + store + " is damaged: " + each.file() + ": " + each.text()
+                    + ". Its last complete backups are kept. Restore one, or run reknit repair --from.");
+        }
+        writer.addStore(
+                new Origin.StoreMark(path, StoreLayout.id(copy), position),
+                files.values().stream().mapToLong(Entry::size).sum(),
+                audited);
+        return files;
     }
 
     /** Returns the last position of the log that the backup has. */
-    long run() throws IOException {
-        long size = StoreFiles.bytes(store);
-        writer.expect(() -> size);
-        List<Entry> entries = new ArrayList<>();
-        long last = 0;
+    long position() {
+        return position;
+    }
+
+    private Folder copy() throws IOException {
+        files.clear();
         for (StoreFiles.Part each : StoreFiles.read(store, this::take)) {
-            entries.add(Objects.requireNonNull(taken.get(each.name())));
-            last = Math.max(last, each.next() - 1);
+            files.put(each.name(), Objects.requireNonNull(taken.get(each.name())));
+            position = Math.max(position, each.next() - 1);
         }
-        entries.sort((one, other) -> Entry.compare(one.path(), other.path()));
-        for (Entry each : entries) {
-            writer.add(each);
+        writer.flush();
+        return new BackupFolder(files, reader, store.toString());
+    }
+
+    private List<Flaw> flaws(Folder copy) {
+        List<Flaw> flaws = new ArrayList<>(Verification.of(copy).flaws());
+        flaws.removeIf(each -> each.kind() != Flaw.Kind.DAMAGED);
+        try {
+            if (flaws.isEmpty()) {
+                CopyAudit.all().forEach(each -> flaws.addAll(each.missingFiles(copy, keys)));
+            }
+        } catch (RuntimeException e) {
+            if (e instanceof StoreCorruptException || e.getCause() instanceof IOException) {
+                throw e;
+            }
+            audited = false; // A key is missing; providers report that by exceptions of their own.
         }
-        return last;
+        return flaws;
     }
 
     /** The time of its last change says where its last record ends, its number which would be the next. */
@@ -49,7 +130,7 @@ final class StoreBackup {
         boolean isSnapshot = part.next() == 0;
         long number = isSnapshot ? identity(file) : part.next();
         Entry entry = new Entry(
-                part.name(),
+                FileNames.join(path, part.name()),
                 Entry.Kind.FILE,
                 -1,
                 0,
@@ -61,7 +142,7 @@ final class StoreBackup {
                 "",
                 List.of());
         Entry before = known.get(part.name());
-        if (before != null && entry.isAsIn(before)) {
+        if (before != null && entry.isAsIn(before) && reader.index().hasAll(before.pieces())) {
             taken.put(part.name(), before);
             return;
         }
@@ -73,7 +154,8 @@ final class StoreBackup {
                     at[0] += read;
                     return read == 0 ? -1 : read;
                 },
-                part.end());
+                part.end(),
+                PackedRecord::of); // Not Zstandard, so that every application can read it.
         if (stored.bytes() < part.end()) {
             throw new IOException(part.name() + " became shorter while it was read");
         }

@@ -1,32 +1,47 @@
 package dev.reknit.runtime.backup;
 
+import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Folders of stores and of backups among the user's files. */
 final class StoreFolders {
-    private static final String LOCK = "lock";
-    private static final Pattern KEPT = Pattern.compile("\\d{20}\\.(log|pack|backup|backup\\.deleted)");
 
     private StoreFolders() {}
 
     static boolean isOne(Path folder) {
-        String[] names =
-                folder.resolve(LOCK).toFile().exists() ? folder.toFile().list() : null;
-        return names != null && Stream.of(names).anyMatch(KEPT.asMatchPredicate());
+        try {
+            return Files.exists(folder.resolve(StoreLayout.LOCK))
+                    && SharedFiles.list(folder).stream()
+                            .anyMatch(each -> StoreLayout.isData(each) || BackupFile.isStored(each));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** Returns whether a path is a file system's own folder: one that is empty, or that this user cannot read. */
+    static boolean isLostAndFound(Path path) {
+        try {
+            return path.endsWith(StoreLayout.LOST_AND_FOUND)
+                    && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                    && SharedFiles.list(path).isEmpty();
+        } catch (IOException onlyForRoot) {
+            return true;
+        }
     }
 
     /** Whether a file is the lock of one. A process that has the lock loses it by reading the file. */
     static boolean isLock(Path file) {
-        return file.endsWith(LOCK) && isOne(file.resolveSibling(""));
+        return file.endsWith(StoreLayout.LOCK) && isOne(file.resolveSibling(""));
     }
 
     /** Throws a {@link dev.reknit.runtime.store.StoreLockedException} if a program has one open that is within a folder. */

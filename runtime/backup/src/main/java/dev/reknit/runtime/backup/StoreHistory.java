@@ -2,6 +2,7 @@ package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreLayout;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  * more. One whose log does not go on from what came before is of a store that was restored meanwhile, and is passed over.
  */
 final class StoreHistory {
-    static final String SEGMENT = ".log";
 
-    private final List<Backup.Manifest> oldestFirst;
+    private final List<Manifest.StorePart> oldestFirst;
     private final PieceReader reader;
 
-    StoreHistory(List<Backup.Manifest> oldestFirst, PieceReader reader) {
+    StoreHistory(List<Manifest.StorePart> oldestFirst, PieceReader reader) {
         this.oldestFirst = oldestFirst;
         this.reader = reader;
     }
@@ -43,7 +43,7 @@ final class StoreHistory {
      */
     @Nullable
     Found find(Predicate<Backup> isBefore, Predicate<Backup> isBehind) throws IOException {
-        if (oldestFirst.stream().map(Backup.Manifest::backup).noneMatch(isBehind)) {
+        if (oldestFirst.stream().map(Manifest.StorePart::backup).noneMatch(isBehind)) {
             return null;
         }
         for (int i = oldestFirst.size() - 1; i >= -1; i--) {
@@ -58,12 +58,13 @@ final class StoreHistory {
     /** Adds to a backup the logs of those from an index on. Where a restore has made two histories of one, the second is tried, too. */
     private @Nullable Found extend(int index, int from, Predicate<Backup> isBehind) throws IOException {
         Backup base = index < 0 ? null : oldestFirst.get(index).backup();
-        Map<String, Entry> files = index < 0 ? new TreeMap<>() : files(oldestFirst.get(index));
+        Map<String, Entry> files =
+                index < 0 ? new TreeMap<>() : oldestFirst.get(index).files(reader);
         Map<String, Entry> history = new TreeMap<>();
         boolean isThere = base != null && isBehind.test(base);
         int fork = -1;
         for (int i = from; i < oldestFirst.size() && !isThere; i++) {
-            Map<String, Entry> later = files(oldestFirst.get(i));
+            Map<String, Entry> later = oldestFirst.get(i).files(reader);
             if (goesOn(log(files), log(later))) {
                 log(later)
                         .forEach((name, entry) -> files.merge(
@@ -81,16 +82,9 @@ final class StoreHistory {
         return new Found(base, files, history);
     }
 
-    Map<String, Entry> files(Backup.Manifest manifest) {
-        Map<String, Entry> files = new TreeMap<>();
-        new EntryReader(manifest.list(), manifest.rest(), reader)
-                .forEachRemaining(each -> files.put(each.path(), each));
-        return files;
-    }
-
     private static Map<String, Entry> log(Map<String, Entry> files) {
         Map<String, Entry> log = new TreeMap<>(files);
-        log.keySet().removeIf(each -> !each.endsWith(SEGMENT));
+        log.keySet().removeIf(each -> !StoreLayout.isSegment(each));
         return log;
     }
 
@@ -113,7 +107,7 @@ final class StoreHistory {
 
     private static long first(Map<String, Entry> log) {
         String name = log.keySet().iterator().next();
-        return Long.parseLong(name.substring(0, name.length() - SEGMENT.length()));
+        return Long.parseLong(name.substring(0, name.indexOf('.')));
     }
 
     private boolean beginsWith(Entry later, Entry before) throws IOException {
@@ -124,7 +118,7 @@ final class StoreHistory {
                 DataFile one = folder.open("a");
                 DataFile other = folder.open("b")) {
             return later.pieces().equals(before.pieces())
-                    || StoreFiles.goesOn(other, one, first(Map.of(before.path(), before)));
+                    || StoreFiles.goesOn(other, one, first(Map.of(FileNames.last(before.path()), before)));
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadFile;
 import dev.reknit.runtime.store.ReadFolder;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.Verification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,13 +87,10 @@ final class StoreMending {
         TreeSet<String> wanted = new TreeSet<>(missing);
         damage.forEach(each -> wanted.add(each.file()));
         List<String> there = store.list();
-        String first = there.stream()
-                .filter(each -> each.endsWith(StoreHistory.SEGMENT))
-                .findFirst()
-                .orElse("");
+        String first = there.stream().filter(StoreLayout::isSegment).findFirst().orElse("");
         if (!damage.isEmpty()) {
             files.keySet().stream()
-                    .filter(each -> each.endsWith(StoreHistory.SEGMENT) && !there.contains(each))
+                    .filter(each -> StoreLayout.isSegment(each) && !there.contains(each))
                     .filter(each -> each.compareTo(first) > 0)
                     .forEach(wanted::add);
         }

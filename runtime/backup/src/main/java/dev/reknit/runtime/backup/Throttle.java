@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps a backup from reading faster than a rate, as {@linkplain BackupOptions#withProgress the one who is told} of its progress: so disk and
- * processors are left to the program. For one thread.
+ * A {@linkplain BackupOptions#withProgress progress listener} that limits the rate at which a backup reads, and so
+ * leaves disk and processors to the application. Not thread-safe.
  */
 public final class Throttle implements Consumer<BackupProgress> {
     private final LongSupplier bytesPerSecond;
@@ -15,7 +15,7 @@ public final class Throttle implements Consumer<BackupProgress> {
     private long since;
 
     /**
-     * Creates one.
+     * Creates a throttle.
      *
      * @param bytesPerSecond is asked after each MiB; 0 for no limit
      */

@@ -8,15 +8,16 @@ import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.backup.Throttle;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.LocationException;
 import dev.reknit.runtime.metrics.BackupMeters;
-import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class BackupSchedule {
     private static final Duration SOON = Duration.ofSeconds(10);
 
     /** Stores that have one target take turns. */
-    private static final Map<Path, Object> TURNS = new ConcurrentHashMap<>();
+    private static final Map<String, Object> TURNS = new ConcurrentHashMap<>();
 
     private final String name;
     private final Environment environment;
@@ -59,7 +60,7 @@ public final class BackupSchedule {
     /** Whether the source makes a new store each time, which is to be closed. */
     private final boolean copies;
 
-    private final Path target;
+    private final BackupTarget target;
     private final Object turn;
     private final @Nullable KeyProvider keys;
     private final @Nullable Duration every;
@@ -90,8 +91,8 @@ public final class BackupSchedule {
         this.source = source;
         this.copies = copies;
         this.keys = keys;
-        this.target = settings.path(TO, "");
-        this.turn = TURNS.computeIfAbsent(target.toAbsolutePath().normalize(), any -> new Object());
+        this.target = target(settings);
+        this.turn = TURNS.computeIfAbsent(target.absolute(), any -> new Object());
         Duration period = settings.duration(EVERY, Duration.ZERO);
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
@@ -100,8 +101,23 @@ public final class BackupSchedule {
         this.opened = environment.clock().instant();
         this.newest = opened;
         this.openedAt = copies ? Long.MAX_VALUE : source.get().durable();
-        this.meters = new BackupMeters(
-                environment.metrics(), name, () -> closed ? 0 : since(newest).toSeconds());
+        this.meters = new BackupMeters(environment.metrics(), name, this::ageSeconds);
+        if (target.path() == null) {
+            meters.offSite(this::ageSeconds);
+        }
+    }
+
+    private long ageSeconds() {
+        return closed ? 0 : since(newest).toSeconds();
+    }
+
+    private static BackupTarget target(StoreSettings settings) {
+        try {
+            return new BackupTarget(settings.text(TO, ""), settings.loader());
+        } catch (IllegalArgumentException e) {
+            throw settings.refused(
+                    TO, e instanceof LocationException location ? location.reason() : "" + e.getMessage());
+        }
     }
 
     private static @Nullable Retention retention(StoreSettings settings) {
@@ -199,37 +215,66 @@ public final class BackupSchedule {
 
     /** Gives the newest backup if it is younger than a period, and makes one otherwise. */
     private Backup backUp(BackupOptions options, Duration period) {
-        try {
-            return using(backups -> {
-                Store store = source.get();
-                try {
-                    if (openedAt >= 0) {
-                        spareFormerStore(backups, store);
-                        openedAt = -1;
-                    }
-                    Backup known = period.isZero() ? null : recent(backups, store, period);
-                    Backup backup = known != null ? known : write(backups, store, options);
-                    newest = backup.ended();
-                    keepLog(backup.position() + 1);
-                    if (known == null && keep != null) {
-                        List<Backup> unused = backups.keep(keep, backup.source());
-                    }
-                    return backup;
-                } finally {
-                    if (copies) {
-                        store.close();
-                    }
+        synchronized (turn) {
+            try (Store copy = copies ? source.get() : null) {
+                Store store = copy == null ? source.get() : copy;
+                KnownRepository known = new KnownRepository(StoreBackups.files(store), copies, target);
+                try (BackupRepository backups =
+                        target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, known.id())) {
+                    backups.labelSources(copies ? "replica" : ""); // Each copy has a new id.
+                    return backUp(backups, store, known, options, period);
                 }
-            });
-        } catch (RuntimeException failure) {
-            meters.failed();
-            throw failure;
+            } catch (RuntimeException failure) {
+                meters.failed();
+                throw failure;
+            }
+        }
+    }
+
+    private Backup backUp(
+            BackupRepository backups, Store store, KnownRepository known, BackupOptions options, Duration period) {
+        List<Backup> own = StoreBackups.of(backups, backups.sourceOf(StoreBackups.files(store)));
+        own.forEach(this::count);
+        if (openedAt >= 0) {
+            spareFormerStore(backups, store, own);
+            openedAt = -1;
+        }
+        boolean isDue = own.isEmpty() || !isRecent(own.get(own.size() - 1), store, period);
+        Backup backup = isDue ? write(backups, store, options) : own.get(own.size() - 1);
+        count(backup);
+        keepLog(backup.position() + 1);
+        if (store.failure() == null) {
+            known.remember(backups.id());
+        }
+        if (isDue && keep != null) {
+            List<Backup> unused = backups.keep(keep, backup.source());
+        }
+        if (isDue && backup.hasDamagedStore()) {
+            throw new StoreException(
+                    "Backup " + backup.number() + " is incomplete, because the store in " + store + " is damaged: "
+                            + backup.missed()
+                            + ". The last complete backups are kept. Stop the application and run reknit repair --from.",
+                    null);
+        }
+        return backup;
+    }
+
+    private void count(Backup backup) {
+        if (!backup.hasDamagedStore()) {
+            newest = backup.ended();
         }
     }
 
     /** If the store was lost or restored, the last backup may be all that is left of what it was. */
-    private void spareFormerStore(BackupRepository backups, Store store) {
-        List<Backup> all = StoreBackups.of(backups, String.valueOf(store.files()));
+    private void spareFormerStore(BackupRepository backups, Store store, List<Backup> own) {
+        List<String> hosts = List.of("", SharedFiles.thisHost());
+        List<Backup> all = !own.isEmpty()
+                ? own
+                : backups.details().stream()
+                        .filter(each ->
+                                each.path().equals(String.valueOf(store.files())) && hosts.contains(each.host()))
+                        .map(BackupRepository.Details::backup)
+                        .toList();
         Backup last = all.isEmpty() ? null : all.get(all.size() - 1);
         if (last != null && last.position() > openedAt && !last.ended().isAfter(opened)) {
             Backup kept = last.name().isEmpty() ? backups.name(last, "former-store") : last;
@@ -237,24 +282,23 @@ public final class BackupSchedule {
         }
     }
 
-    private @Nullable Backup recent(BackupRepository backups, Store store, Duration period) {
-        List<Backup> all = StoreBackups.of(backups, String.valueOf(store.files()));
-        if (all.isEmpty()) {
-            return null;
-        }
-        Backup last = all.get(all.size() - 1);
-        newest = last.ended();
+    private boolean isRecent(Backup last, Store store, Duration period) {
         Duration age = since(last.ended());
-        return !age.isNegative() && age.compareTo(period) < 0 && (copies || last.position() <= store.durable())
-                ? last
-                : null;
+        return !age.isNegative() && age.compareTo(period) < 0 && (copies || last.position() <= store.durable());
     }
 
     private Backup write(BackupRepository backups, Store store, BackupOptions options) {
         long begun = environment.clock().nanoTime();
         Backup made = StoreBackups.backUp(
-                backups, store, options.withProgress(options.progress().andThen(throttle(store))));
-        meters.written(environment.clock().nanoTime() - begun, made.stored());
+                backups,
+                store,
+                options.withProgress(options.progress().andThen(throttle(store)))
+                        .withProblems(options.problems()
+                                .andThen(problem -> environment.publish(
+                                        StoreCode.BACKUP_FOUND_DAMAGE.at(store, name, target, problem)))));
+        if (!made.hasDamagedStore()) {
+            meters.written(environment.clock().nanoTime() - begun, made.stored());
+        }
         return made;
     }
 
@@ -275,11 +319,10 @@ public final class BackupSchedule {
                 SystemTime.INSTANCE);
     }
 
-    /** Has the backups for itself. */
+    /** Reads the backups, between two runs of the schedule. */
     public <T> T using(Function<BackupRepository, T> reader) {
         synchronized (turn) {
-            try (BackupRepository backups =
-                    BackupRepository.open(DiskFolder.open(target), keys, environment.clock()::instant)) {
+            try (BackupRepository backups = BackupRepository.open(target.read(""), keys)) {
                 return reader.apply(backups);
             }
         }

@@ -3,11 +3,15 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupOptions;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Stores;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
-/** Makes backups of the program's stores when it asks, to where {@code reknit.store.<name>.backup.to} says. Safe for use by several threads. */
+/** Backs up the stores of the application on demand, and opens repositories by their address. Thread-safe. */
 public final class Backups {
     private final Map<String, BackupSchedule> schedules = new ConcurrentHashMap<>();
 
@@ -18,16 +22,17 @@ public final class Backups {
         return environment.part(Backups.class, any -> new Backups()).schedules;
     }
 
-    /** As {@link #now(String, BackupOptions)}: of the store {@code default}, incremental. */
+    /** Makes an incremental backup of the store {@code default}; see {@link #now(String, BackupOptions)}. */
     public static Backup now() {
         return now(Stores.DEFAULT, BackupOptions.DEFAULTS);
     }
 
     /**
-     * Makes a backup of all that was saved so far, and waits for it. Calls go on meanwhile.
+     * Backs up everything acknowledged so far to {@code reknit.store.<name>.backup.to}, and verifies the backup. Calls on
+     * the store continue meanwhile.
      *
-     * @throws IllegalStateException if no object of the store was constructed yet, or nothing says where its backups are kept
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be done; earlier backups are whole
+     * @throws IllegalStateException if no object of the store has been constructed, or the property is not set
+     * @throws dev.reknit.runtime.store.StoreException if it fails or the store is damaged; earlier backups stay intact
      */
     public static Backup now(String store, BackupOptions options) {
         BackupSchedule schedule = schedules(Environment.current()).get(store);
@@ -36,5 +41,19 @@ public final class Backups {
                     + ".backup.to, and construct one of its objects first");
         }
         return schedule.backUp(options);
+    }
+
+    /**
+     * Opens or creates a repository, and locks it against other writers until it is closed. Waits up to a minute for
+     * the lock.
+     *
+     * @param address a folder, or an {@code s3://} or {@code sftp://} URL
+     * @param keys the current one encrypts new backups; null for no encryption
+     * @throws IllegalArgumentException if the address is invalid, or its extension is not on the class path
+     * @throws dev.reknit.runtime.store.StoreException if the repository cannot be reached or locked
+     */
+    public static BackupRepository open(String address, @Nullable KeyProvider keys) {
+        return new BackupTarget(address, Thread.currentThread().getContextClassLoader())
+                .write(keys, InstantSource.system(), BackupTarget.LOCK_WAIT, "");
     }
 }

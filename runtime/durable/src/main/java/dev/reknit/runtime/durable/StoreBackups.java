@@ -26,11 +26,15 @@ public final class StoreBackups {
      * @throws StoreException if it cannot be done; earlier backups are whole
      */
     public static Backup backUp(BackupRepository backups, Store store, BackupOptions options) {
+        return backups.backUpStore(files(store), options);
+    }
+
+    static Folder files(Store store) {
         Folder files = store.files();
         if (files == null) {
             throw new StoreException("The store in " + store + " has no files that could be backed up.", null);
         }
-        return backups.backUpStore(files, options);
+        return files;
     }
 
     /**
@@ -50,7 +54,7 @@ public final class StoreBackups {
         }
 
         public boolean isBefore(Backup backup) {
-            return !backup.ended().isAfter(time) && backup.position() <= position;
+            return !backup.ended().isAfter(time) && backup.position() <= position && !backup.hasDamagedStore();
         }
 
         public boolean isBehind(Backup backup) {
@@ -85,7 +89,8 @@ public final class StoreBackups {
 
     /** The backups of a store, oldest first. */
     public static List<Backup> of(BackupRepository backups, String source) {
-        return backups.backups().stream()
+        return backups.details().stream()
+                .map(BackupRepository.Details::backup)
                 .filter(each -> each.isStore() && each.source().equals(source))
                 .toList();
     }
@@ -98,7 +103,7 @@ public final class StoreBackups {
                 .orElse("");
         return new StoreException(
                 "The backups in " + backups + " do not have the store of " + source + " as it was then: " + why + "."
-                        + before + " Name another time or a backup; which there are, says: reknit backups " + backups,
+                        + before + " Name another time or a backup; to list them, run: reknit backups " + backups,
                 null);
     }
 }

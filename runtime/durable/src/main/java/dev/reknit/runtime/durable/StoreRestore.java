@@ -18,8 +18,10 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCopy;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.UnfinishedRestore;
+import dev.reknit.runtime.store.Verification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -84,10 +86,27 @@ public final class StoreRestore {
             throw StoreBackups.nowhere(backups, source, Moment.of(backup), "it was deleted meanwhile");
         }
         try (Folder files = state.files()) {
+            if (hasStore(new UnfinishedRestore(target))) {
+                refuseDamaged(backup, files);
+            }
             copy(files, target).finish();
             return backup.position();
         } catch (IOException e) {
             throw failure(target, e);
+        }
+    }
+
+    /** A store is never replaced by one that was already damaged when it was backed up. */
+    private void refuseDamaged(Backup backup, Folder files) throws IOException {
+        boolean isReadable = keys != null || !StoreFiles.isEncrypted(files);
+        if (backup.hasDamagedStore()
+                || Verification.of(files).isDamaged()
+                || (isReadable
+                        && !new DurableCopyAudit().missingFiles(files, keys).isEmpty())) {
+            throw new StoreException(
+                    "The store in backup " + backup.number()
+                            + " is damaged, so nothing was replaced. Choose an earlier backup, or restore this one to an empty folder and run reknit repair.",
+                    null);
         }
     }
 
@@ -161,7 +180,7 @@ public final class StoreRestore {
     }
 
     private boolean hasStore(Folder folder) throws IOException {
-        boolean has = folder.list().stream().anyMatch(each -> !each.endsWith(".tmp"));
+        boolean has = folder.list().stream().anyMatch(StoreLayout::isData);
         if (has && !replace) {
             throw new StoreException(
                     "There is a store in " + folder + ". Name another place, or give --replace.", null);

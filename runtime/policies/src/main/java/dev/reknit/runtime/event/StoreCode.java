@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The codes of {@link StoreEvent.Noticed}: conditions of stores, backups, shipping and durable objects. */
 public enum StoreCode implements Condition {
     BACKUP_FAILED(ERROR, "backup failed", "store target failure", ""),
+    BACKUP_FOUND_DAMAGE(WARN, "backup found damage or a loss of data", "store target reason", ""),
     BACKUP_TARGET_MISSING(
             WARN,
             "backups are configured but have no target",
@@ -30,6 +31,11 @@ public enum StoreCode implements Condition {
     SHIPPING_LEASE_RENEWAL_FAILED(WARN, "lease of the primary site not renewed, retrying", "store site reason", ""),
     SHIPPING_CLEANUP_FAILED(WARN, "obsolete files at the standby site not deleted, retrying", "store site reason", ""),
     SHIPPING_BACKUPS_FAILED(WARN, "backups not shipped to the standby site, retrying", "store site reason", ""),
+    SHIPPING_LOCAL_DAMAGE(
+            ERROR, "local file damaged or missing, the standby site keeps its good state", "store site reason", ""),
+    SHIPPING_SITE_DAMAGE(
+            WARN, "object at the standby site damaged or missing, shipping it again", "store site reason", ""),
+    STORE_RESTORED_ON_START(WARN, "empty store restored from the standby site", "store site position asOf", ""),
     STANDBY_UPDATE_FAILED(WARN, "standby copy not updated, reads may be stale", "reason", ""),
     QUORUM_MEMBER_UNAVAILABLE(WARN, "quorum member unavailable", "reason", ""),
     QUORUM_MEMBER_AVAILABLE(INFO, "quorum member available again", "", ""),

@@ -30,9 +30,9 @@ public final class LocationKeys {
         if (!hasPath(key) || (value.isBlank() && !key.endsWith(".folder"))) {
             return;
         }
-        if (key.endsWith(".folder") || key.endsWith(".backup.to")) {
+        if (key.endsWith(".folder")) {
             Locations.path(value.strip());
-        } else if (key.endsWith(".ship.to")) {
+        } else if (key.endsWith(".ship.to") || key.endsWith(".backup.to")) {
             Locations.parse(value.strip());
         } else if (key.endsWith(".quorum") || key.endsWith(".members")) {
             Locations.split(value).forEach(Locations::parse);

@@ -2,6 +2,7 @@ package dev.reknit.runtime.internal;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -116,7 +117,7 @@ record LocationParser(Path base, String home, boolean windows) {
     private static String remedy(Location.Remote url) {
         return switch (url.scheme()) {
             case "s3", "sftp" ->
-                "name a local or mounted one. To copy a store and its backups off site, set reknit.store.<name>.ship.to";
+                "name a local or mounted one. To copy a store off site, set reknit.store.<name>.ship.to or backup.to";
             case "jdbc", "postgres", "postgresql" ->
                 "name a local one. To keep a store or locks in a database, set type = jdbc and url = jdbc:…";
             case "classpath", "classpath*" -> "name a file or folder outside the class path";

@@ -40,6 +40,7 @@ public final class Providers<S> implements Iterator<Provider<S>> {
                         "dev.reknit.micrometer.SnapshotCarrier",
                         "dev.reknit.opentelemetry.TelemetryCarrier",
                         "dev.reknit.spring.RequestContextCarrier");
+            case "CopyAudit" -> List.of("dev.reknit.runtime.durable.DurableCopyAudit");
             case "DeferredResult" -> List.of("dev.reknit.reactor.MonoResult", "dev.reknit.reactor.FluxResult");
             case "FolderLocator" -> List.of("dev.reknit.jdbc.JdbcFolderLocator");
             case "LeaseStoreProvider" ->

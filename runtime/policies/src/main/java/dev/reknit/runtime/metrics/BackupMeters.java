@@ -27,6 +27,11 @@ public final class BackupMeters {
         metrics.show(set);
     }
 
+    /** Adds the age of the off-site backups, for a remote repository. */
+    public void offSite(LongSupplier ageSeconds) {
+        set.gauge(Catalogue.BACKUP_OFFSITE_AGE, ageSeconds);
+    }
+
     /** A backup is safe, for which so many bytes were stored. */
     public void written(long nanos, long bytes) {
         written.increment();

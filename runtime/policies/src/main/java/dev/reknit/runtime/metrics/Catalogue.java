@@ -180,6 +180,12 @@ public final class Catalogue {
     public static final MeterType BACKUP_AGE =
             gauge("ft.backup.age", "Seconds since the newest backup, or since the start if none is known", "store");
 
+    /** {@code ft.backup.offsite.age}. */
+    public static final MeterType BACKUP_OFFSITE_AGE = gauge(
+            "ft.backup.offsite.age",
+            "Seconds since the newest complete backup at the remote site, or since the start if none is known",
+            "store");
+
     /** {@code ft.store.ship.lag}. */
     public static final MeterType SHIP_LAG = new MeterType(
             "ft.store.ship.lag",
@@ -317,6 +323,7 @@ public final class Catalogue {
                 BACKUP_DURATION,
                 BACKUP_STORED,
                 BACKUP_AGE,
+                BACKUP_OFFSITE_AGE,
                 SHIP_LAG,
                 SHIP_BEHIND,
                 QUORUM_MEMBER_UP,

@@ -1,9 +1,10 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.ReadOnlyFolder;
-import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.internal.CopyAudit;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,96 +13,193 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a site have what the folder of a store's backups has. That folder gets a file with a random id, so that a new
- * one, after a lost disk or a take-over, does not replace the backups that were shipped. For one thread.
+ * Ships the local repository of a store's backups. Each repository has a file with a random id and a cargo of its own,
+ * so a new one, after a lost disk or a takeover, is shipped beside the earlier ones. For one thread.
  */
 final class BackupShipper {
     static final String ID = "shipping-id";
 
     private final Path path;
     private final Folder folder;
+    private final Folder store;
     private final Site site;
     private final Tenure tenure;
-    private final Runnable progress;
+    private final ShippingSettings settings;
+    private final ShippingListener listener;
+    private Sweeper sweeper;
     private Map<String, Stamp> seen = Map.of();
     private Terms.@Nullable Term term;
+    private byte[] id = {};
     private @Nullable Upload upload;
-    private @Nullable Manifest shipped;
+    private Upload.@Nullable Generation shipped;
+    private long sweptMillis;
+    private volatile @Nullable Instant newest;
 
     private record Stamp(long size, FileTime modified) {}
 
-    BackupShipper(Path path, Site site, Tenure tenure, Runnable progress) {
-        this.progress = progress;
+    BackupShipper(
+            Path path, Folder store, Site site, Tenure tenure, ShippingSettings settings, ShippingListener listener) {
         this.path = path;
         this.folder = new ReadOnlyFolder(path);
+        this.store = store;
         this.site = site;
         this.tenure = tenure;
+        this.settings = settings;
+        this.listener = listener;
+        sweeper = new Sweeper(site, settings.grace(), listener);
     }
 
-    /** Whether a file is one of a folder of backups, or about to be. */
+    /** Returns whether a file belongs to a repository, or is about to. */
     static boolean isOurs(String name) {
-        return name.startsWith(ID) || name.matches("\\d{20}\\.(?!log|snapshot)[\\w.]+");
+        return name.startsWith(ID) || BackupFile.isStored(name.replaceFirst("\\.tmp$", ""));
     }
 
-    /** Ships what is new. If backups are written or deleted meanwhile, the next call goes on. */
+    /** Returns the names of the repositories at a site. */
+    static List<String> cargoes(Site site) throws IOException {
+        return ObjectName.parse(site.list())
+                .filter(ObjectName::isIndex)
+                .map(ObjectName::cargo)
+                .filter(each -> each.startsWith(ObjectName.BACKUPS))
+                .distinct()
+                .toList();
+    }
+
+    /** Chooses a repository by its name, or for an empty name the one that was shipped last. */
+    static Download choose(Site site, String name) throws IOException {
+        List<String> all = cargoes(site);
+        if (!name.isEmpty() && !all.contains(name)) {
+            throw new IOException("no repository " + name + " was shipped there; there are: " + all);
+        }
+        String chosen = !name.isEmpty() ? name : all.isEmpty() ? ObjectName.BACKUPS : all.get(0);
+        long millis = 0;
+        for (String each : name.isEmpty() && all.size() > 1 ? all : List.<String>of()) {
+            Manifest latest = new Download(site, each).latest();
+            if (latest != null && latest.millis() >= millis) {
+                millis = latest.millis();
+                chosen = each;
+            }
+        }
+        return new Download(site, chosen);
+    }
+
+    static boolean hasId(Manifest manifest, byte[] id) {
+        return manifest.files().getOrDefault(ID, ShippedFile.EMPTY).extents().stream()
+                .anyMatch(each -> each.matches(id));
+    }
+
+    /** Returns the end of the store's newest complete backup that this run has seen at the site; null if none. */
+    @Nullable
+    Instant newest() {
+        return newest;
+    }
+
+    /** Ships the changes. If backups are written or deleted meanwhile, the next call continues. */
     void ship(Terms.Term own, long millis) throws IOException {
-        if (upload == null || !own.equals(term)) {
-            upload = new Upload(site, ObjectName.BACKUPS, own.token(), progress);
-            term = own;
-            shipped = null;
-        }
         try {
-            if (shipped != null && !Upload.sweep(site, shipped)) {
-                upload.forgetMissing();
-                shipped = null;
-            }
             Map<String, Stamp> now = look();
-            if ((shipped == null || !now.equals(seen))
-                    && now.keySet().stream().anyMatch(each -> each.endsWith(".backup"))) {
-                shipped = null;
-                ship(upload, own, millis);
+            if ((shipped == null || !own.equals(term) || !now.equals(seen))
+                    && !BackupFile.BACKUP.in(folder).isEmpty()) {
+                send(own, millis);
             }
-        } catch (NoSuchFileException deletedMeanwhile) {
+            if (shipped != null
+                    && upload != null
+                    && millis - sweptMillis >= 10 * settings.heartbeat(site).toMillis()) {
+                Set<String> lost = sweeper.sweep(shipped, millis);
+                sweptMillis = millis;
+                if (!lost.isEmpty()) {
+                    upload.replace(lost);
+                    send(own, millis);
+                }
+            }
+        } catch (NoSuchFileException changedMeanwhile) {
             shipped = null;
         }
     }
 
-    private void ship(Upload to, Terms.Term own, long millis) throws IOException {
-        checkIsSameFolder(to);
+    private void send(Terms.Term own, long millis) throws IOException {
+        shipped = null;
+        confirm(own);
+        Upload to = upload(own);
         Map<String, Stamp> now = look();
         to.distrust(name -> !Objects.equals(now.get(name), seen.get(name)));
+        to.distrustUnsent();
         seen = now;
-        List<StoreFiles.Part> parts = new ArrayList<>();
-        now.forEach((name, stamp) -> parts.add(new StoreFiles.Part(name, stamp.size, stamp.size, 0)));
-        SortedMap<String, ShippedFile> files = to.send(folder, parts);
-        if (look().equals(now)) {
-            Manifest index = to.index(0, millis, files);
-            shipped = tenure.confirm(own) ? index : null;
+        List<StoreFiles.Part> local = new ArrayList<>();
+        now.forEach((name, stamp) -> local.add(new StoreFiles.Part(name, stamp.size, stamp.size, 0)));
+        List<StoreFiles.Part> parts;
+        CopyAudit.Repository audit;
+        try {
+            parts = to.verify(local);
+            audit = CopyAudit.all().stream()
+                    .map(each -> each.repository(folder, store, settings.keys()))
+                    .findFirst()
+                    .orElse(new CopyAudit.Repository(List.of(), null));
+        } finally {
+            checkUnchanged(now); // Otherwise a concurrent deletion would pass for damage.
+        }
+        if (!audit.damage().isEmpty()) {
+            // Losses cannot be distinguished from deletions, so neither is shipped until the repository is sound again.
+            listener.localDamage(audit.damage().get(0));
+            to.names().stream()
+                    .filter(each -> !now.containsKey(each))
+                    .map(to::retained)
+                    .forEach(parts::add);
+        }
+        Upload.Generation generation = to.index(0, millis, parts, () -> {
+            checkUnchanged(now);
+            confirm(own);
+        });
+        confirm(own);
+        shipped = generation;
+        sweptMillis = 0;
+        newest = audit.newest() == null ? newest : audit.newest();
+    }
+
+    private void confirm(Terms.Term own) throws IOException {
+        if (!tenure.confirm(own)) {
+            throw new IOException(Tenure.GONE);
         }
     }
 
-    private void checkIsSameFolder(Upload to) throws IOException {
-        to.forgetMissing();
-        byte[] id = SharedFiles.read(path.resolve(ID));
-        List<Extent> there = to.sent(ID).extents();
-        if (!there.isEmpty() && (id == null || !there.get(0).matches(id))) {
-            throw new IOException("it has those of another folder than " + path
-                    + ". Go on with these (reknit standby --backups fetches them), or delete backups-* there");
+    private void checkUnchanged(Map<String, Stamp> before) throws IOException {
+        if (!look().equals(before)) {
+            throw new NoSuchFileException(path.toString(), null, "it has changed");
         }
-        if (id == null) {
-            boolean unused =
-                    new FolderSite(path).create(ID, (UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Upload upload(Terms.Term own) throws IOException {
+        if (Files.notExists(path.resolve(ID))) {
+            new FolderSite(path).create(ID, (UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8));
         }
+        byte[] current = Files.readAllBytes(path.resolve(ID));
+        if (upload == null || !own.equals(term) || !Arrays.equals(current, id)) {
+            upload = new Upload(site, folder, cargoOf(current), own.token(), listener);
+            sweeper = new Sweeper(site, settings.grace(), listener);
+            term = own;
+            id = current;
+        }
+        return upload;
+    }
+
+    /** Sites that predate several repositories have one under the bare name. */
+    private String cargoOf(byte[] repository) throws IOException {
+        Manifest first = new Download(site, ObjectName.BACKUPS).latestIfWhole(listener::siteDamage);
+        return first != null && hasId(first, repository)
+                ? ObjectName.BACKUPS
+                : ObjectName.BACKUPS + "_" + HexFormat.of().toHexDigits((int) Extent.hash(repository));
     }
 
     private Map<String, Stamp> look() throws IOException {

@@ -1,17 +1,20 @@
 package dev.reknit.runtime.shipping;
 
-import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.IoThread;
-import dev.reknit.runtime.store.internal.SmallFiles;
+import dev.reknit.runtime.store.internal.Parallel;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * point and begun again. For one thread.
  */
 final class Download {
-    private static final int ZEROS = 1 << 20;
+    private static final int TAILS_AT_ONCE = 64;
 
     private final Site site;
     private final String cargo;
-    private final Map<String, byte[]> tails = new HashMap<>();
+    private final ObjectCache<String, byte[]> objects = new ObjectCache<>();
 
     /** What the folder is known to have. */
     private final Map<String, ShippedFile> written = new HashMap<>();
@@ -31,15 +34,20 @@ final class Download {
     private @Nullable Manifest knownIndex;
     private @Nullable Manifest known;
 
+    /** The state to read; empty for the newest. */
+    private String generation = "";
+
     /** The site has lost or damaged an object, unless a newer index has just made it needless. */
-    private static final class DamageException extends IOException {
+    static final class DamageException extends IOException {
         private static final long serialVersionUID = 1;
 
-        DamageException(String object, @Nullable String why) {
-            super(why
-                    + (object.endsWith(ObjectName.TAIL)
-                            ? ". Restart the first place, or delete the tails from this number on, to do without them"
-                            : ". The first place ships again what is missing, so delete what is damaged"));
+        private final String damage;
+
+        DamageException(@Nullable String damage) {
+            super(
+                    damage
+                            + ". A running primary ships missing objects again, so delete a damaged one. Without the primary, list the earlier states with reknit generations, and choose one with --generation");
+            this.damage = String.valueOf(damage);
         }
     }
 
@@ -54,6 +62,49 @@ final class Download {
         this.cargo = cargo;
     }
 
+    Site site() {
+        return site;
+    }
+
+    String cargo() {
+        return cargo;
+    }
+
+    /** Reads an earlier state from now on. */
+    void choose(String earlier) {
+        generation = earlier;
+    }
+
+    void forgetObjects() {
+        objects.clear();
+    }
+
+    /** Returns the first and the last readable state of each generation, oldest first. */
+    List<Manifest> generations() throws IOException {
+        List<Manifest> found = new ArrayList<>();
+        List<ObjectName> all = ObjectName.list(site, cargo);
+        for (ObjectName each : all.stream().filter(ObjectName::isIndex).toList()) {
+            List<Tail> tails = new ArrayList<>();
+            try {
+                found.add(index(each));
+                for (ObjectName next = each.next(ObjectName.TAIL);
+                        all.contains(next);
+                        next = next.next(ObjectName.TAIL)) {
+                    tails.add(tail(next.toString()));
+                }
+            } catch (DamageException e) {
+                // The states before the damage remain.
+            }
+            if (!tails.isEmpty()) {
+                found.add(found.get(found.size() - 1).with(tails));
+            }
+        }
+        Set<String> existing = all.stream().map(ObjectName::toString).collect(Collectors.toSet());
+        return found.stream()
+                .filter(each -> existing.containsAll(each.objects().keySet()))
+                .toList();
+    }
+
     /** The last that was shipped; null if nothing was. */
     @Nullable
     Manifest latest() throws IOException {
@@ -62,10 +113,11 @@ final class Download {
 
     /** The same, and null if it is damaged: for those who are about to replace it. */
     @Nullable
-    Manifest latestIfWhole() throws IOException {
+    Manifest latestIfWhole(Consumer<String> onDamage) throws IOException {
         try {
             return latest();
         } catch (DamageException e) {
+            onDamage.accept(e.damage);
             return null;
         }
     }
@@ -99,47 +151,54 @@ final class Download {
     }
 
     private <T> T untilSteady(IoThread.Task<T> task) throws IOException {
-        String before = null;
+        Set<String> seen = new HashSet<>();
         while (true) {
             try {
                 return task.run();
             } catch (DamageException e) {
-                if (Objects.equals(before, e.getMessage())) {
+                if (!seen.add(e.damage)) {
                     throw e;
                 }
-                before = e.getMessage();
+
+                objects.clear();
             }
         }
     }
 
     private Optional<Manifest> look() throws IOException {
         ObjectName index = null;
-        long last = 0;
+        ObjectName last = null;
         for (ObjectName each : ObjectName.list(site, cargo)) {
-            if (each.kind().equals(ObjectName.INDEX)) {
-                index = each;
-                last = each.number();
-            } else if (index != null
-                    && each.token() == index.token()
-                    && each.kind().equals(ObjectName.TAIL)) {
-                last = each.number();
+            if ((each.isIndex() || each.isTail())
+                    && (last == null || !last.generation().equals(generation))) {
+                index = each.isIndex() ? each : index;
+                last = each;
             }
         }
-        if (index == null) {
+        if (last == null) {
             return Optional.empty();
+        }
+        if (!generation.isEmpty() && !last.generation().equals(generation)) {
+            throw new IOException("there is no generation " + generation + "; list them with reknit generations");
+        }
+        if (index == null || index.token() != last.token()) {
+            throw new DamageException("the index before " + last + " is missing");
         }
         // Read each time: a site that was emptied may have the same names again.
         Manifest first = index(index);
         Manifest manifest = known;
         if (manifest == null || !first.equals(knownIndex)) {
             manifest = first;
-            tails.clear();
+            objects.clear();
         }
-        while (manifest.name().number() < last) {
-            String name = manifest.name().next(ObjectName.TAIL).toString();
-            Tail tail = tail(name);
-            tails.put(name, tail.records());
-            manifest = manifest.with(tail);
+        while (manifest.name().number() < last.number()) {
+            List<String> names = Stream.iterate(manifest.name(), each -> each.next(ObjectName.TAIL))
+                    .skip(1)
+                    .limit(Math.min(
+                            TAILS_AT_ONCE, last.number() - manifest.name().number()))
+                    .map(ObjectName::toString)
+                    .toList();
+            manifest = manifest.with(Parallel.map(names, Parallel.TRANSFERS, this::tail));
         }
         knownIndex = first;
         known = manifest;
@@ -149,20 +208,15 @@ final class Download {
     private void write(Manifest manifest, Folder folder, Predicate<String> ours) throws IOException {
         Set<String> there = Set.copyOf(folder.list());
         written.keySet().retainAll(there);
-        for (Map.Entry<String, ShippedFile> each : manifest.files().entrySet()) {
-            String name = each.getKey();
-            ShippedFile before = written.remove(name);
-            if (!each.getValue().equals(before)) {
-                String target = there.contains(name) ? name : name + SmallFiles.UNFINISHED;
-                try (DataFile file = there.contains(target) ? folder.open(target) : folder.create(target)) {
-                    write(each.getValue(), before, file);
-                }
-                if (!target.equals(name)) {
-                    folder.rename(target, name);
+        try (FileAssembly assembly = new FileAssembly(folder, there, this)) {
+            for (Map.Entry<String, ShippedFile> each : manifest.files().entrySet()) {
+                if (!each.getValue().equals(written.get(each.getKey()))) {
+                    assembly.plan(each.getKey(), each.getValue(), written.remove(each.getKey()));
                 }
             }
-            written.put(name, each.getValue());
+            assembly.run();
         }
+        written.putAll(manifest.files());
         for (String each : folder.list()) {
             if (!manifest.files().containsKey(each) && ours.test(each)) {
                 folder.delete(each);
@@ -172,58 +226,50 @@ final class Download {
         folder.sync();
     }
 
-    private void write(ShippedFile wanted, @Nullable ShippedFile before, DataFile file) throws IOException {
-        Set<Extent> had = before == null ? Set.of() : Set.copyOf(before.extents());
-        long end = 0;
-        for (Extent each : wanted.extents()) {
-            if (!had.contains(each) && !each.isIn(file, end)) {
-                file.write(end, ByteBuffer.wrap(fetch(each)));
-            }
-            end += each.length();
-        }
-        if (before == null || before.end() > end || before.size() != wanted.size()) {
-            for (; end < wanted.size(); end += ZEROS) {
-                file.write(end, ByteBuffer.allocate((int) Math.min(ZEROS, wanted.size() - end)));
-            }
-            file.truncate(wanted.size());
-        }
-        file.force();
-    }
-
-    private byte[] fetch(Extent extent) throws IOException {
-        String name = extent.object();
-        byte[] bytes = tails.get(name);
+    /** Returns verified bytes. Unlike the other methods, it may be called concurrently. */
+    byte[] fetch(Extent extent) throws IOException {
+        byte[] bytes = extent.in(object(extent.object()));
         if (bytes == null) {
-            bytes = name.endsWith(ObjectName.TAIL) ? tail(name).records() : fetch(name);
-        }
-        if (!extent.matches(bytes)) {
-            throw new DamageException(name, name + " is damaged");
+            objects.clear();
+            throw new DamageException(extent.object() + " is damaged");
         }
         return bytes;
     }
 
-    private Manifest index(ObjectName name) throws IOException {
+    /** Loads an object into the cache. */
+    byte[] object(String name) throws IOException {
+        byte[] bytes = objects.get(name);
+        if (bytes == null) {
+            bytes = name.endsWith(ObjectName.TAIL) ? tail(name).payload() : fetch(name);
+            objects.put(name, bytes, bytes.length);
+        }
+        return bytes;
+    }
+
+    Manifest index(ObjectName name) throws IOException {
         byte[] bytes = fetch(name.toString());
-        return parse(name.toString(), () -> Manifest.of(bytes, name));
+        return parse(() -> Manifest.of(bytes, name));
     }
 
     private Tail tail(String name) throws IOException {
         byte[] bytes = fetch(name);
-        return parse(name, () -> Tail.of(bytes, name));
+        Tail tail = parse(() -> Tail.of(bytes, name));
+        objects.put(name, tail.payload(), tail.payload().length);
+        return tail;
     }
 
-    private static <T> T parse(String name, IoThread.Task<T> parser) throws DamageException {
+    private static <T> T parse(IoThread.Task<T> parser) throws DamageException {
         try {
             return parser.run();
         } catch (IOException e) {
-            throw new DamageException(name, e.getMessage());
+            throw new DamageException(e.getMessage());
         }
     }
 
     private byte[] fetch(String name) throws IOException {
         byte[] bytes = site.read(name);
         if (bytes == null) {
-            throw new DamageException(name, name + " is missing");
+            throw new DamageException(name + " is missing");
         }
         return bytes;
     }

@@ -1,19 +1,70 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.DataFile;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of a file, and the object that has it.
  *
+ * @param offset where it begins in the object, or in the payload of a tail
  * @param hash the beginning of its SHA-256
+ * @param objectBytes the size of the object, which may bundle parts of several files
  */
-record Extent(String object, int length, long hash) {
-    static Extent of(ObjectName object, byte[] bytes) {
-        return new Extent(object.toString(), bytes.length, hash(bytes));
+record Extent(String object, int offset, int length, long hash, int objectBytes) {
+    /** Whoever can write to a site must not be able to lead a standby out of its folder. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.-]*");
+
+    static Extent of(String object, byte[] bytes) {
+        return new Extent(object, 0, bytes.length, hash(bytes), bytes.length);
+    }
+
+    /** Cuts it out of its object; null if the object is damaged there. */
+    byte @Nullable [] in(byte[] whole) {
+        byte[] bytes = offset + length > whole.length ? null : Arrays.copyOfRange(whole, offset, offset + length);
+        return bytes != null && matches(bytes) ? bytes : null;
+    }
+
+    static void writeAll(DataOutputStream out, List<Extent> extents) throws IOException {
+        out.writeInt(extents.size());
+        for (Extent each : extents) {
+            out.writeUTF(each.object);
+            out.writeInt(each.length);
+            out.writeLong(each.hash);
+            out.writeInt(each.offset);
+            out.writeInt(each.objectBytes);
+        }
+    }
+
+    static List<Extent> readAll(DataInputStream in, int version) throws IOException {
+        List<Extent> extents = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            String object = readName(in);
+            int length = in.readInt();
+            long hash = in.readLong();
+            extents.add(
+                    version == 1
+                            ? new Extent(object, 0, length, hash, length)
+                            : new Extent(object, in.readInt(), length, hash, in.readInt()));
+        }
+        return extents;
+    }
+
+    static String readName(DataInputStream in) throws IOException {
+        String name = in.readUTF();
+        if (!PLAIN_NAME.matcher(name).matches()) {
+            throw new IOException("an index names a file outside of its folder");
+        }
+        return name;
     }
 
     boolean matches(byte[] bytes) {
@@ -33,7 +84,7 @@ record Extent(String object, int length, long hash) {
         return bytes.array();
     }
 
-    private static long hash(byte[] bytes) {
+    static long hash(byte[] bytes) {
         try {
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(bytes))
                     .getLong();

@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,18 @@ record FolderSite(Path folder) implements Site {
         } catch (FileSystemException | UnsupportedOperationException e) {
             throw new IOException(e.getMessage() + "; the file system has to have hard links", e);
         }
+    }
+
+    @Override
+    public void replace(String name, byte[] bytes) throws IOException {
+        Path unfinished = folder.resolve(Site.unfinished(name));
+        try {
+            SharedFiles.create(unfinished, bytes);
+            Files.move(unfinished, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
+        SharedFiles.sync(folder);
     }
 
     @Override

@@ -2,79 +2,87 @@ package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.Checksummed;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * The files of a folder at one moment, and where at the site their bytes are.
+ * The files of a folder at one moment, and the objects that hold their bytes.
  *
  * @param name of the index or tail that it ends with
  * @param position the last of the log
- * @param millis all that was acknowledged before this time is in it, by the clock of the first place
+ * @param millis everything acknowledged before this time is in it, by the clock of the primary
+ * @param writtenMillis the start of the grace period of the generation before; later than {@code millis} in a takeover
+ * @param followsErasure whether earlier generations hold erased data, and so get no grace period
  */
-record Manifest(ObjectName name, long position, long millis, SortedMap<String, ShippedFile> files) {
-    /** Whoever can write to a site must not be able to lead a standby out of its folder. */
-    static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.-]*");
+record Manifest(
+        ObjectName name,
+        long position,
+        long millis,
+        long writtenMillis,
+        SortedMap<String, ShippedFile> files,
+        boolean followsErasure) {
+    static final int VERSION = 2;
 
-    Manifest with(Tail tail) {
-        ObjectName next = name.next(ObjectName.TAIL);
-        SortedMap<String, ShippedFile> more = new TreeMap<>(files);
-        if (tail.records().length > 0) {
-            more.computeIfPresent(tail.file(), (any, file) -> file.with(Extent.of(next, tail.records())));
+    Manifest with(List<Tail> tails) {
+        SortedMap<String, ShippedFile> changed = new TreeMap<>(files);
+        Manifest result = this;
+        for (Tail each : tails) {
+            each.applyTo(changed);
+            result = new Manifest(
+                    result.name.next(ObjectName.TAIL), each.position(), each.millis(), writtenMillis, changed, false);
         }
-        return new Manifest(next, tail.position(), tail.millis(), more);
+        return result;
     }
 
-    Set<String> objects() {
-        Set<String> objects = new HashSet<>();
-        files.values().forEach(file -> file.extents().forEach(each -> objects.add(each.object())));
-        return objects;
+    /** Returns its extents by their objects. */
+    Map<String, List<Extent>> objects() {
+        return files.values().stream()
+                .flatMap(file -> file.extents().stream())
+                .collect(Collectors.groupingBy(Extent::object));
+    }
+
+    long dataBytes() {
+        return files.values().stream().mapToLong(ShippedFile::end).sum();
     }
 
     byte[] bytes() {
-        return Checksummed.write(out -> {
+        return Checksummed.write(VERSION, out -> {
             out.writeLong(position);
             out.writeLong(millis);
-            out.writeInt(files.size());
-            for (Map.Entry<String, ShippedFile> file : files.entrySet()) {
-                out.writeUTF(file.getKey());
-                out.writeLong(file.getValue().size());
-                out.writeInt(file.getValue().extents().size());
-                for (Extent each : file.getValue().extents()) {
-                    out.writeUTF(each.object());
-                    out.writeInt(each.length());
-                    out.writeLong(each.hash());
-                }
-            }
+            out.writeLong(writtenMillis);
+            out.writeBoolean(followsErasure);
+            writeFiles(out, files);
         });
     }
 
     static Manifest of(byte[] bytes, ObjectName name) throws IOException {
-        DataInputStream in = Checksummed.read(bytes, name.toString());
-        Manifest manifest = new Manifest(name, in.readLong(), in.readLong(), new TreeMap<>());
-        for (int files = in.readInt(); files > 0; files--) {
-            String file = plain(in.readUTF());
-            long size = in.readLong();
-            List<Extent> extents = new ArrayList<>();
-            for (int left = in.readInt(); left > 0; left--) {
-                extents.add(new Extent(plain(in.readUTF()), in.readInt(), in.readLong()));
-            }
-            manifest.files.put(file, new ShippedFile(size, extents));
-        }
-        return manifest;
+        DataInputStream in = Checksummed.read(bytes, VERSION, name.toString());
+        long position = in.readLong();
+        long millis = in.readLong();
+        long written = bytes[0] > 1 ? in.readLong() : millis;
+        boolean followsErasure = bytes[0] > 1 && in.readBoolean();
+        return new Manifest(name, position, millis, written, readFiles(in, bytes[0]), followsErasure);
     }
 
-    private static String plain(String name) throws IOException {
-        if (!PLAIN_NAME.matcher(name).matches()) {
-            throw new IOException("an index names a file outside of its folder");
+    static void writeFiles(DataOutputStream out, Map<String, ShippedFile> files) throws IOException {
+        out.writeInt(files.size());
+        for (Map.Entry<String, ShippedFile> file : files.entrySet()) {
+            out.writeUTF(file.getKey());
+            out.writeLong(file.getValue().size());
+            Extent.writeAll(out, file.getValue().extents());
         }
-        return name;
+    }
+
+    static SortedMap<String, ShippedFile> readFiles(DataInputStream in, int version) throws IOException {
+        SortedMap<String, ShippedFile> files = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            files.put(Extent.readName(in), new ShippedFile(in.readLong(), Extent.readAll(in, version)));
+        }
+        return files;
     }
 }

@@ -3,16 +3,18 @@ package dev.reknit.runtime.shipping;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The name of something that was shipped, such as {@code store-3-17.tail}. None is used twice.
  *
- * @param cargo {@link #STORE} or {@link #BACKUPS}
+ * @param cargo {@link #STORE} or a name that begins with {@link #BACKUPS}
  * @param token of the term in which it was shipped
  * @param number rises within a term
- * @param kind {@link #INDEX} for a manifest, {@link #TAIL} for what goes on from the number before, {@link #DATA} for a
- *     part of a file
+ * @param kind {@link #INDEX} for a manifest, {@link #TAIL} for what goes on from the number before, or a serial
+ *     number and {@link #DATA} for bytes of files that were sent ahead of the index or tail with this number
  */
 record ObjectName(String cargo, long token, long number, String kind) {
     static final String STORE = "store";
@@ -24,17 +26,33 @@ record ObjectName(String cargo, long token, long number, String kind) {
             Comparator.comparingLong(ObjectName::token).thenComparingLong(ObjectName::number);
 
     private static final Pattern FORM =
-            Pattern.compile("(\\w+)-([1-9]\\d{0,17})-([1-9]\\d{0,17})\\.(index|tail|data|.*\\.tmp)");
+            Pattern.compile("(\\w+)-([1-9]\\d{0,17})-([1-9]\\d{0,17})\\.(index|tail|(?:\\d+\\.)?data|.*\\.tmp)");
 
     /** Those of a cargo at a site, oldest first. */
     static List<ObjectName> list(Site site, String cargo) throws IOException {
-        return site.list().stream()
+        return parse(site.list()).filter(each -> each.cargo.equals(cargo)).toList();
+    }
+
+    static Stream<ObjectName> parse(List<String> names) {
+        return names.stream()
                 .map(FORM::matcher)
-                .filter(each -> each.matches() && each.group(1).equals(cargo))
+                .filter(Matcher::matches)
                 .map(each -> new ObjectName(
-                        cargo, Long.parseLong(each.group(2)), Long.parseLong(each.group(3)), each.group(4)))
-                .sorted(ORDER)
-                .toList();
+                        each.group(1), Long.parseLong(each.group(2)), Long.parseLong(each.group(3)), each.group(4)))
+                .sorted(ORDER);
+    }
+
+    boolean isIndex() {
+        return kind.equals(INDEX);
+    }
+
+    boolean isTail() {
+        return kind.equals(TAIL);
+    }
+
+    /** Returns the name by which users choose the state that ends with this object. */
+    String generation() {
+        return token + "-" + number;
     }
 
     ObjectName next(String otherKind) {

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.shipping;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** A file at a site: its extents one behind the other, then zeros up to its size. */
@@ -9,11 +8,5 @@ record ShippedFile(long size, List<Extent> extents) {
 
     long end() {
         return extents.stream().mapToLong(Extent::length).sum();
-    }
-
-    ShippedFile with(Extent next) {
-        List<Extent> more = new ArrayList<>(extents);
-        more.add(next);
-        return new ShippedFile(size, more);
     }
 }

@@ -2,8 +2,8 @@ package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.shipping.PinnedStore.Pin;
 import dev.reknit.runtime.shipping.Terms.Term;
-import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.LogCursor;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreException;
@@ -14,34 +14,37 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ships a store, one moment after the other. Each shipment leaves at the site what a crash could have left at the first
  * place, so recovery needs nothing new. Bytes go as they are in the files: what is encrypted stays so.
  *
- * <p>Mostly only the log has grown, and one small {@link Tail} is sent. When files have come or gone, after a failure,
- * and after a hundred tails, the missing bytes are sent and then a {@link Manifest}, which replaces all before it.
+ * <p>Most shipments are a {@link Tail} with the changes. After a failure, and when tails have piled up, a {@link
+ * Manifest} begins a new generation. An unchanged store causes no request.
  *
- * <p>Has no threads and never waits. One thread ships, and another may sweep.
+ * <p>Has no threads. One thread ships, a second may sweep, and a third may send heartbeats.
  */
 final class Shipper {
-    private static final int MOST_TAILS = 100;
-
-    /** How often the site is told that nothing has happened, so that it knows how much it may lack. */
-    private static final long HEARTBEAT_MILLIS = 10_000;
 
     private final PinnedStore store;
     private final Folder folder;
     private final Site site;
     private final Tenure tenure;
     private final Clock clock;
-    private final Runnable progress;
-    private final AtomicBoolean incomplete = new AtomicBoolean();
+    private final ShippingListener listener;
+    private final @Nullable KeyProvider keys;
+    private final AtomicBoolean inDoubt = new AtomicBoolean();
+    private final AtomicReference<Set<String>> lost = new AtomicReference<>(Set.of());
     private volatile @Nullable Term term;
-    private volatile @Nullable Manifest index;
+    private volatile Upload.@Nullable Generation generation;
+    private @Nullable LossGuard guard;
     private @Nullable Upload upload;
     private LogCursor cursor;
     private long erasures;
@@ -50,15 +53,22 @@ final class Shipper {
     /** What the site has; null if that is not known. */
     private @Nullable Shipped last;
 
-    private record Shipped(Pin pin, StoreFiles.Part segment, long millis, int tails) {}
+    private record Shipped(Pin pin, String firstSegment) {}
 
-    Shipper(PinnedStore store, Site site, Tenure tenure, Clock clock, Runnable progress) {
+    Shipper(
+            PinnedStore store,
+            Site site,
+            Tenure tenure,
+            Clock clock,
+            @Nullable KeyProvider keys,
+            ShippingListener listener) {
         this.store = store;
         this.folder = Objects.requireNonNull(store.files());
         this.site = site;
         this.tenure = tenure;
         this.clock = clock;
-        this.progress = progress;
+        this.keys = keys;
+        this.listener = listener;
         cursor = new LogCursor(folder);
     }
 
@@ -70,9 +80,9 @@ final class Shipper {
     Term connect() throws IOException {
         Term own = term;
         if (own == null) {
-            index = null;
+            generation = null;
             upload = null;
-            own = tenure.begin();
+            own = tenure.begin(listener);
             term = own;
         }
         return own;
@@ -110,63 +120,60 @@ final class Shipper {
     private void ship(Term own, Pin pin, long millis) throws IOException {
         Shipped before = last;
         last = null;
-        if (before == null) {
-            confirm(own); // What has failed may have done so because the site is another's, or gone.
+        if (inDoubt.getAndSet(false) || before == null) {
+            confirm(own); // A request may have failed because the site is another's, or gone.
         }
-        Upload to = upload == null ? new Upload(site, ObjectName.STORE, own.token(), progress) : upload;
-        upload = to;
-        if (incomplete.getAndSet(false)) {
-            to.forgetMissing();
-            before = null;
+        if (upload == null) {
+            upload = new Upload(site, folder, ObjectName.STORE, own.token(), listener);
+            guard = new LossGuard(folder, upload, keys);
         }
+        Set<String> lostObjects = lost.getAndSet(Set.of());
+        upload.replace(lostObjects);
         if (pin.erasures() != erasures) {
             erasures = pin.erasures();
             cursor = new LogCursor(folder);
-            to.distrust(each -> each.endsWith(".log"));
+            upload.erased();
             before = null;
         }
-        List<StoreFiles.Part> log = cursor.advance(pin.first(), pin.position());
-        StoreFiles.Part segment = log.get(log.size() - 1);
-        if (before != null && before.pin.equals(pin) && Math.abs(millis - before.millis) < HEARTBEAT_MILLIS) {
-            confirm(own);
-            last = before;
-        } else if (before != null && isTail(before, pin, segment)) {
-            shipTail(to, pin, millis, segment, before.segment.end());
-            confirm(own);
-            last = new Shipped(pin, segment, millis, before.tails + 1);
-        } else {
-            Manifest written = shipIndex(to, pin, millis, log);
-            confirm(own);
-            index = written;
-            last = new Shipped(pin, segment, millis, 0);
-        }
+        boolean isUnchanged = before != null && before.pin.equals(pin) && lostObjects.isEmpty();
+        last = isUnchanged ? before : send(own, upload, before, pin, millis);
         position = pin.position();
+        tenure.shipped(position, millis);
     }
 
-    private static boolean isTail(Shipped before, Pin pin, StoreFiles.Part segment) {
-        return before.tails < MOST_TAILS
-                && before.pin.first() == pin.first()
-                && before.pin.snapshots().equals(pin.snapshots())
-                && before.segment.name().equals(segment.name())
-                && segment.end() - before.segment.end() < Upload.SMALL;
-    }
-
-    private void shipTail(Upload to, Pin pin, long millis, StoreFiles.Part segment, long from) throws IOException {
-        try (DataFile file = folder.open(segment.name())) {
-            byte[] records = Extent.read(file, from, (int) (segment.end() - from));
-            checkHolds(pin);
-            to.tail(new Tail(pin.position(), millis, segment.name(), records));
+    private Shipped send(Term own, Upload to, @Nullable Shipped before, Pin pin, long millis) throws IOException {
+        if (before == null) {
+            to.distrustUnsent();
         }
+        List<StoreFiles.Part> log = to.verify(cursor.advance(pin.first(), pin.position()));
+        Shipped shipped = new Shipped(pin, log.get(0).name());
+        boolean onlyLogGrew = before != null
+                && before.firstSegment.equals(shipped.firstSegment)
+                && before.pin.snapshots().equals(pin.snapshots())
+                && !to.needsIndex();
+        List<StoreFiles.Part> parts = onlyLogGrew ? log : allFiles(to, log, pin);
+        Upload.Generation current = generation;
+        if (before == null || to.needsIndex()) {
+            current = to.index(pin.position(), millis, parts, () -> {
+                checkHolds(pin);
+                confirm(own); // An index would make an empty mount point pass for the site.
+            });
+        } else {
+            Set<String> deleted = new TreeSet<>(onlyLogGrew ? Set.of() : to.names());
+            parts.forEach(each -> deleted.remove(each.name()));
+            to.tail(pin.position(), millis, parts, List.copyOf(deleted), () -> checkHolds(pin));
+        }
+        confirm(own);
+        generation = current;
+        return shipped;
     }
 
-    private Manifest shipIndex(Upload to, Pin pin, long millis, List<StoreFiles.Part> log) throws IOException {
+    private List<StoreFiles.Part> allFiles(Upload to, List<StoreFiles.Part> log, Pin pin) throws IOException {
         List<StoreFiles.Part> parts = new ArrayList<>(log);
         for (Snapshot each : pin.snapshots()) {
             parts.add(new StoreFiles.Part(Snapshot.file(each.number()), each.bytes(), each.bytes(), 0));
         }
-        SortedMap<String, ShippedFile> files = to.send(folder, parts);
-        checkHolds(pin);
-        return to.index(pin.position(), millis, files);
+        return Objects.requireNonNull(guard).complete(to.verify(parts), pin);
     }
 
     private void checkHolds(Pin pin) throws IOException {
@@ -194,11 +201,30 @@ final class Shipper {
         return term;
     }
 
-    /** Deletes at the site what is needless, and has the next shipment replace what is missing. */
-    void sweep() throws IOException {
-        Manifest confirmed = index;
-        if (confirmed != null && !Upload.sweep(site, confirmed)) {
-            incomplete.set(true);
+    /** Sweeps the site. Returns false if the next shipment has objects to replace. */
+    boolean sweep(Sweeper sweeper) throws IOException {
+        Upload.Generation confirmed = generation;
+        Set<String> found = confirmed == null
+                ? Set.of()
+                : sweeper.sweep(confirmed, clock.instant().toEpochMilli());
+        if (!found.isEmpty()) {
+            inDoubt.set(true);
+            lost.updateAndGet(
+                    known -> Stream.concat(known.stream(), found.stream()).collect(Collectors.toSet()));
         }
+        return found.isEmpty();
+    }
+
+    /** Sends a heartbeat. Returns false if that failed, so that the next shipment finds and reports the cause. */
+    boolean beat(boolean isLast) {
+        Term own = term;
+        boolean isSent;
+        try {
+            isSent = own == null || tenure.beat(own, isLast);
+        } catch (IOException e) {
+            isSent = false;
+        }
+        inDoubt.compareAndSet(false, !isSent);
+        return isSent;
     }
 }

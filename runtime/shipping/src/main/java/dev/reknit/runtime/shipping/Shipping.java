@@ -8,11 +8,14 @@ import dev.reknit.runtime.quorum.QuorumException;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreFailedException;
 import dev.reknit.runtime.time.Nanos;
+import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * The threads that ship one store, and the waiting for them. Sweeping, backups and the lease have threads of their own,
  * so that none of them holds up the log. Safe for use by several threads.
  */
-final class Shipping {
-    private static final Duration CHORES = Duration.ofSeconds(5);
+final class Shipping implements ShippingListener {
+    private static final Duration BACKUP_POLL = Duration.ofSeconds(5);
 
     /** How long those wait for a silent site who can do without it. */
     private static final long COURTESY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -45,6 +48,7 @@ final class Shipping {
     private final Backlog backlog;
     private final MeterSet meters;
     private final Worker log;
+    private final Worker heartbeat;
     private final List<Worker> chores = new ArrayList<>();
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Boolean> contact = new CompletableFuture<>();
@@ -54,6 +58,7 @@ final class Shipping {
     private volatile @Nullable Worker renewal;
     private volatile boolean resigned;
     private volatile boolean closed;
+    private volatile boolean isSettled;
 
     /** Whether somebody has waited in vain since the last round ended, so that the next one need not. */
     private volatile boolean hangs;
@@ -73,13 +78,24 @@ final class Shipping {
         this.environment = environment;
         Folder folder = Objects.requireNonNull(store.files());
         lease = settings.guard().exists() ? new StoreLease(settings.guard(), folder, loader) : null;
-        tenure = new Tenure(site, folder, store.durable(), lease == null ? Terms.Guard.NONE : lease.guard());
-        shipper = new Shipper(store, site, tenure, environment.clock(), this::progress);
+        tenure = new Tenure(
+                site,
+                folder,
+                store.durable(),
+                lease == null ? Terms.Guard.NONE : lease.guard(),
+                settings.heartbeat(site),
+                SystemTime.INSTANCE);
+        shipper = new Shipper(store, site, tenure, environment.clock(), settings.keys(), this);
         // With a limit, each restart without the site would add as much again to what may be lost.
         needsSite = tenure.isNew() || settings.maxLossNanos() != Long.MAX_VALUE;
         backlog = new Backlog(environment.clock());
         meters = new MeterSet(environment.metrics(), name);
         log = worker("log", settings.pause(), this::ship, StoreCode.SHIPPING_INTERRUPTED);
+        heartbeat = worker(
+                "heartbeat",
+                settings.heartbeat(site),
+                () -> shipUnless(shipper.beat(isSettled)),
+                StoreCode.SHIPPING_INTERRUPTED);
     }
 
     /**
@@ -138,12 +154,34 @@ final class Shipping {
     }
 
     private void startChores() {
-        chores.add(worker("sweep", CHORES, shipper::sweep, StoreCode.SHIPPING_CLEANUP_FAILED));
+        heartbeat.start();
+        Sweeper sweeper = new Sweeper(site, settings.grace(), this);
+        chores.add(worker(
+                "sweep",
+                settings.heartbeat(site).multipliedBy(2),
+                () -> shipUnless(shipper.sweep(sweeper)),
+                StoreCode.SHIPPING_CLEANUP_FAILED));
         if (settings.backups() != null) {
-            BackupShipper backups = new BackupShipper(settings.backups(), site, tenure, this::progress);
-            chores.add(worker("backups", CHORES, () -> ship(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
+            BackupShipper backups = new BackupShipper(
+                    settings.backups(), Objects.requireNonNull(store.files()), site, tenure, settings, this);
+            chores.add(worker("backups", BACKUP_POLL, () -> ship(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
+            Instant started = environment.clock().instant();
+            meters.gauge(
+                    Catalogue.BACKUP_OFFSITE_AGE,
+                    () -> closed
+                            ? 0
+                            : Duration.between(
+                                            Objects.requireNonNullElse(backups.newest(), started),
+                                            environment.clock().instant())
+                                    .toSeconds());
         }
         chores.forEach(Worker::start);
+    }
+
+    private void shipUnless(boolean siteIsSound) {
+        if (!siteIsSound) {
+            log.wake();
+        }
     }
 
     private Worker worker(String job, Duration pause, Worker.Job work, StoreCode onFailure) {
@@ -151,6 +189,9 @@ final class Shipping {
             if (why instanceof StoreFailedException ended) {
                 fail(ended);
             } else if (!needsSite || contact.getNow(false)) {
+                if (why instanceof StoreCorruptException) {
+                    localDamage(explain(why));
+                }
                 report(onFailure, explain(why));
             }
         });
@@ -193,7 +234,7 @@ final class Shipping {
     private void renew(StoreLease held) throws IOException {
         if (!held.renew()) {
             tenure.check(); // Says more, if the take-over has come that far.
-            throw ended("another place has got its lease");
+            throw ended("another site has its lease");
         }
         signal();
     }
@@ -286,9 +327,14 @@ final class Shipping {
     void settle() {
         if (catchUp()) {
             chores.stream().map(Worker::round).toList().forEach(each -> await(each, COURTESY_NANOS));
+            catchUp(); // Replaces the objects that the sweep found damaged.
             store.pruneRest();
         } else if (failure == null) {
             report(StoreCode.SHIPPING_INCOMPLETE, trouble());
+        }
+        isSettled = true;
+        if (!hangs) {
+            await(heartbeat.round(), COURTESY_NANOS);
         }
     }
 
@@ -309,8 +355,22 @@ final class Shipping {
         return Math.min(now - since, now - progressNanos);
     }
 
-    private void progress() {
+    @Override
+    public void progress() throws IOException {
+        if (closed) {
+            throw new IOException("the store is closed");
+        }
         progressNanos = System.nanoTime();
+    }
+
+    @Override
+    public void localDamage(String reason) {
+        report(StoreCode.SHIPPING_LOCAL_DAMAGE, reason);
+    }
+
+    @Override
+    public void siteDamage(String reason) {
+        report(StoreCode.SHIPPING_SITE_DAMAGE, reason);
     }
 
     private synchronized void signal() {
@@ -320,7 +380,7 @@ final class Shipping {
     private StoreFailedException ended(String why) {
         return new StoreFailedException(
                 "The store in " + store + " has ended: " + why
-                        + ". All that it acknowledged is in it; open it anew when that is mended.",
+                        + ". All that it acknowledged is in it; fix the cause, then open it again.",
                 trouble);
     }
 

@@ -1,13 +1,26 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.FolderStoreProvider;
+import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.OnFailure;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreDecorator;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.store.Verification;
+import dev.reknit.runtime.store.internal.CopyAudit;
+import dev.reknit.runtime.time.SystemTime;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +41,44 @@ public final class ShippingDecorator implements StoreDecorator {
     }
 
     @Override
+    public void prepare(StoreSettings own, Environment environment) {
+        StoreSettings settings = settings(own);
+        String type = own.text("type", "folder");
+        if (settings == null || !settings.flag(ShippingSettings.RESTORE_ON_START, false) || type.equals("standby")) {
+            return;
+        }
+        if (!type.equals("folder")) {
+            throw settings.refused(
+                    ShippingSettings.RESTORE_ON_START,
+                    "only a store in a folder is restored on start; remove this, and use reknit takeover");
+        }
+        ShippingSettings shipping = ShippingSettings.of(settings, own);
+        Path path = FolderStoreProvider.folder(own);
+        try (Folder folder = DiskFolder.open(path);
+                Standby standby = new Standby(withAddress(settings, SiteRepositories::retrying), own.loader())) {
+            if (shipping.guard().exists()) {
+                standby.useQuorum(shipping.guard().members());
+            }
+            standby.takeOverIfAbandoned(folder, each -> verify(each, shipping.keys()), SystemTime.INSTANCE)
+                    .ifPresent(done -> environment.publish(StoreCode.STORE_RESTORED_ON_START.at(
+                            folder, own.name(), standby, done.position(), done.time())));
+        } catch (IOException e) {
+            throw StoreException.on("Cannot restore the store in " + path, e);
+        }
+    }
+
+    private static void verify(Folder folder, @Nullable KeyProvider keys) {
+        Stream.concat(
+                        Verification.of(folder, keys).flaws().stream(),
+                        CopyAudit.all().stream().flatMap(each -> each.missingFiles(folder, keys).stream()))
+                .filter(each -> each.kind() == Flaw.Kind.DAMAGED)
+                .findFirst()
+                .ifPresent(each -> {
+                    throw new StoreCorruptException(folder.toString(), each);
+                });
+    }
+
+    @Override
     public Store decorate(Store store, StoreSettings own, Environment environment) {
         StoreSettings settings = settings(own);
         if (settings == null || store.isStandby()) {
@@ -43,7 +94,7 @@ public final class ShippingDecorator implements StoreDecorator {
                     ShippingSettings.TO,
                     "with onFailure = memory, objects would go on after a take-over; leave one of them out");
         }
-        ShippingSettings shipping = ShippingSettings.of(settings, own.textOfPart("backup.to"));
+        ShippingSettings shipping = ShippingSettings.of(settings, own);
         Site site = site(settings);
         if (site instanceof FolderSite there
                 && store.files() instanceof DiskFolder here

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.shipping;
 
+import dev.reknit.runtime.internal.Location;
 import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.time.Nanos;
 import java.nio.file.Path;
@@ -12,14 +15,18 @@ import org.jspecify.annotations.Nullable;
  * What {@code reknit.store.<name>.ship.…} says ({@code docs/disaster-recovery.md}).
  *
  * @param maxLossNanos {@link Long#MAX_VALUE} if calls never wait
- * @param backups the folder of the store's backups; null if it has none
+ * @param backups the folder of the store's backups; null if it has none, or they are remote
+ * @param heartbeat zero for the default of the site
  */
 record ShippingSettings(
         Duration every,
         long maxLossNanos,
         Duration patience,
         Terms.Guard guard,
-        @Nullable Path backups) {
+        @Nullable Path backups,
+        Duration grace,
+        Duration heartbeat,
+        @Nullable KeyProvider keys) {
     static final String TO = "to";
     private static final String QUORUM = "quorum";
 
@@ -27,11 +34,16 @@ record ShippingSettings(
     private static final String MAX_LOSS = "maxLoss";
     private static final String PATIENCE = "patience";
     private static final String LEASE = "lease";
+    private static final String GRACE = "grace";
+    private static final String HEARTBEAT = "heartbeat";
+    static final String RESTORE_ON_START = "restoreOnStart";
     private static final Duration LONGEST = Duration.ofHours(24);
 
-    static final Set<String> WORDS = Set.of(TO, EVERY, MAX_LOSS, PATIENCE, QUORUM, LEASE);
+    static final Set<String> WORDS =
+            Set.of(TO, EVERY, MAX_LOSS, PATIENCE, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
 
-    static ShippingSettings of(StoreSettings settings, String backups) {
+    static ShippingSettings of(StoreSettings settings, StoreSettings store) {
+        String backups = store.textOfPart("backup.to");
         String members = settings.text(QUORUM, "");
         Duration lease = within(settings, LEASE, Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofHours(1));
         String loss = settings.text(MAX_LOSS, "");
@@ -46,7 +58,12 @@ record ShippingSettings(
                 maxLoss,
                 within(settings, PATIENCE, Duration.ofSeconds(30), Duration.ofSeconds(1), LONGEST),
                 members.isEmpty() ? Terms.Guard.NONE : new Terms.Guard(members, lease),
-                backups.isEmpty() ? null : Locations.path(backups));
+                !backups.isEmpty() && Locations.parse(backups) instanceof Location.Local local ? local.path() : null,
+                within(settings, GRACE, LONGEST, Duration.ZERO, Duration.ofDays(365)),
+                settings.text(HEARTBEAT, "").isEmpty()
+                        ? Duration.ZERO
+                        : within(settings, HEARTBEAT, Duration.ZERO, Duration.ofMillis(100), Duration.ofHours(1)),
+                FolderStoreSettings.of(store).keys());
     }
 
     private static Duration within(
@@ -64,5 +81,14 @@ record ShippingSettings(
         return maxLossNanos == 0
                 ? every
                 : Duration.ofNanos(Math.min(every.toNanos(), Math.max(1_000_000, maxLossNanos / 2)));
+    }
+
+    Duration heartbeat(Site site) {
+        return heartbeat.isZero() ? defaultHeartbeat(site) : heartbeat;
+    }
+
+    /** Requests to a server may cost money; those to a folder do not. */
+    static Duration defaultHeartbeat(Site site) {
+        return Duration.ofSeconds(site instanceof FolderSite ? 2 : 30);
     }
 }

@@ -34,7 +34,7 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
                 return () -> each.open(parsed);
             }
         }
-        throw new IllegalArgumentException("nothing on the class path ships to " + scheme
+        throw new IllegalArgumentException("nothing on the class path supports " + scheme
                 + ":; allowed: a folder, sftp://… with reknit-sftp, s3://… with reknit-s3."
                 + " The reknit launcher of reknit-distribution includes both");
     }

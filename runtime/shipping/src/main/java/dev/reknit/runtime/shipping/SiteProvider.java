@@ -8,14 +8,14 @@ import java.util.List;
  * @apiNote SPI, for authors of extensions.
  */
 public interface SiteProvider {
-    /** What its addresses begin with, without the colon. */
+    /** Returns the scheme of its URLs, without the colon. */
     String scheme();
 
-    /** The parameters that its addresses may have. */
+    /** Returns the parameters that its addresses may have. */
     List<String> parameters();
 
     /**
-     * The site at an address, which is not asked yet.
+     * Returns the site at an address, without connecting to it.
      *
      * @throws IllegalArgumentException if the address cannot be used
      */

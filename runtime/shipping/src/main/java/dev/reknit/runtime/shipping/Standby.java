@@ -8,16 +8,21 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.SmallFiles;
+import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,15 +34,16 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Standby implements AutoCloseable {
-    private static final String AS_IT_IS = "go on with what the standby has: reknit takeover --as-is";
+    private static final String AS_IT_IS = "continue with the standby's copy: reknit takeover --as-is";
     private static final String WITHOUT_QUORUM = ". If the majority is lost for good, give --quorum none";
-    private static final Pattern OF_STORE = Pattern.compile("\\d{20}\\.(log|snapshot)(\\.tmp)?");
 
     private final Site site;
     private final @Nullable ClassLoader loader;
     private final Terms terms;
     private final Download store;
-    private final Download backups;
+    private Download backups;
+    private String repository = "";
+    private boolean isEarlierState;
     private final long claim = new SecureRandom().nextLong();
     private final Map<Download, StandbyMark> marks = new HashMap<>();
     private @Nullable String quorum;
@@ -50,14 +56,7 @@ public final class Standby implements AutoCloseable {
      * @param time all that was acknowledged before is in it; by the clock of the first place
      * @param bytes what its files have
      */
-    public record Shipment(long token, long position, Instant time, long bytes) {
-        private static Shipment of(Manifest manifest, long token) {
-            long bytes = manifest.files().values().stream()
-                    .mapToLong(ShippedFile::end)
-                    .sum();
-            return new Shipment(token, manifest.position(), Instant.ofEpochMilli(manifest.millis()), bytes);
-        }
-    }
+    public record Shipment(long token, long position, Instant time, long bytes) {}
 
     /**
      * Stands by a site, and closes it with itself.
@@ -81,6 +80,45 @@ public final class Standby implements AutoCloseable {
         quorum = members;
     }
 
+    /** Fetches an earlier state of the store, by a name from {@link #generations}, instead of the newest. */
+    public void useGeneration(String name) {
+        store.choose(name);
+        isEarlierState = true;
+    }
+
+    /** Fetches one of the {@link #repositories} instead of the one that was shipped last. */
+    public void useRepository(String name) {
+        repository = name;
+    }
+
+    /** Returns the states of the store that the site retains, oldest first, by their names. */
+    public Map<String, Shipment> generations() {
+        return attempt("list the generations", () -> {
+            lastTerm();
+            Map<String, Shipment> all = new LinkedHashMap<>();
+            for (Manifest each : store.generations()) {
+                all.put(each.name().generation(), shipment(each, each.name().token()));
+            }
+            return all;
+        });
+    }
+
+    /** Returns the names of the shipped backup repositories. */
+    public List<String> repositories() {
+        return attempt("list the repositories", () -> BackupShipper.cargoes(site));
+    }
+
+    /** An idle primary ships nothing; its heartbeat shows that the state is still current. */
+    private Shipment shipment(Manifest manifest, long token) throws IOException {
+        Heartbeat beat = Heartbeat.read(site, manifest.name().token());
+        long asOf = beat != null && beat.position() == manifest.position() ? beat.asOfMillis() : 0;
+        return new Shipment(
+                token,
+                manifest.position(),
+                Instant.ofEpochMilli(Math.max(asOf, manifest.millis())),
+                manifest.dataBytes());
+    }
+
     /**
      * Brings a folder up to date.
      *
@@ -89,7 +127,7 @@ public final class Standby implements AutoCloseable {
     public Shipment update(Folder folder) {
         return attempt("fetch the store", () -> {
             Manifest manifest = fetch(folder);
-            return Shipment.of(manifest, manifest.name().token());
+            return shipment(manifest, manifest.name().token());
         });
     }
 
@@ -100,9 +138,16 @@ public final class Standby implements AutoCloseable {
      */
     public boolean updateBackups(Folder folder) {
         return attempt("fetch the backups", () -> {
+            Download chosen = BackupShipper.choose(site, repository);
+            backups = chosen.cargo().equals(backups.cargo()) ? backups : chosen;
             Manifest latest = backups.latest();
             if (latest == null || latest.files().isEmpty()) {
                 return false;
+            }
+            byte[] id = SmallFiles.read(folder, BackupShipper.ID);
+            if (id != null && !BackupShipper.hasId(latest, id)) {
+                throw new IOException(
+                        folder + " has another repository than " + backups.cargo() + "; name an empty folder");
             }
             Manifest fetched = fetch(folder, backups, BackupShipper::isOurs);
             return fetched != null;
@@ -115,25 +160,72 @@ public final class Standby implements AutoCloseable {
      * @param check throws if the store in a folder is damaged; asked before the first place is shut out, and again if more came
      */
     public Shipment takeOver(Folder folder, Consumer<Folder> check) {
-        return attempt("take over", () -> {
-            Manifest checked = fetch(folder);
-            check.accept(folder);
-            Terms.Guard guard = guard();
-            try (StoreLease lease = guard.exists() ? new StoreLease(guard, folder, loader) : null) {
-                if (lease != null) {
-                    take(lease);
-                }
-                Term term = shutOut(folder);
-                Manifest last = fetch(folder);
-                if (!last.files().equals(checked.files())) {
-                    check.accept(folder);
-                }
-                adopt(term, last);
-                Ticket.NONE.holding(term, site).saveIn(folder);
-                release(folder);
-                return Shipment.of(last, term.token());
+        return attempt("take over", () -> takeOver(folder, check, () -> shutOut(folder)));
+    }
+
+    /** Takes over if the folder has no store and the site has one. Throws if its holder is alive. */
+    Optional<Shipment> takeOverIfAbandoned(Folder folder, Consumer<Folder> check, Clock clock) {
+        return attempt("restore " + folder, () -> {
+            Term last = folder.list().contains(FolderStore.STANDBY) || StandbyMark.hasNoRecords(folder)
+                    ? terms.last()
+                    : null;
+            if (last == null
+                    || (!folder.list().contains(FolderStore.STANDBY)
+                            && Ticket.in(folder).owns(last))) {
+                return Optional.empty();
             }
+            IOException alive = new IOException(
+                    last.holder() + " is running and ships there; stop it first, or displace it with reknit takeover");
+            if (Heartbeat.isAlive(site, last.token(), clock, () -> {})) {
+                throw alive;
+            }
+            Heartbeat silent = Heartbeat.read(site, last.token());
+            return Optional.of(takeOver(folder, check, () -> {
+                // The holder may have returned during the download.
+                Term term = after(last, folder);
+                if (!Objects.equals(silent, Heartbeat.read(site, last.token())) || !terms.begin(term)) {
+                    throw alive;
+                }
+                return term;
+            }));
         });
+    }
+
+    private Shipment takeOver(Folder folder, Consumer<Folder> check, IoThread.Task<Term> fence) throws IOException {
+        Manifest checked = fetchNewest(folder);
+        check.accept(folder);
+        Terms.Guard guard = guard();
+        try (StoreLease lease = guard.exists() ? new StoreLease(guard, folder, loader) : null) {
+            if (lease != null) {
+                take(lease);
+            }
+            Term term = fence.run();
+            Manifest last = fetch(folder);
+            if (!last.files().equals(checked.files())) {
+                check.accept(folder);
+            }
+            Shipment shipment = shipment(last, term.token());
+            adopt(term, last);
+            Ticket.NONE.holding(term, site).saveIn(folder);
+            release(folder);
+            return shipment;
+        }
+    }
+
+    /** Without this check, the loss of the newest object would silently yield the state before it. */
+    private Manifest fetchNewest(Folder folder) throws IOException {
+        Term last = terms.last();
+        Heartbeat beat = last == null ? null : Heartbeat.read(site, last.token());
+        Manifest fetched = fetch(folder);
+        if (beat != null && beat.position() > fetched.position() && !isEarlierState) {
+            throw new Download.DamageException(
+                    "the shipments from position " + fetched.position() + " to " + beat.position() + " are missing");
+        }
+        return fetched;
+    }
+
+    private Term after(Term last, Folder folder) {
+        return new Term(last.token() + 1, claim, true, Tenure.holder(folder), last.guard());
     }
 
     private static void take(StoreLease lease) throws IOException {
@@ -146,8 +238,7 @@ public final class Standby implements AutoCloseable {
 
     private Term shutOut(Folder folder) throws IOException {
         while (true) {
-            Term last = lastTerm();
-            Term term = new Term(last.token() + 1, claim, true, Tenure.holder(folder), last.guard());
+            Term term = after(lastTerm(), folder);
             if (terms.begin(term)) {
                 return term;
             }
@@ -155,8 +246,12 @@ public final class Standby implements AutoCloseable {
     }
 
     private void adopt(Term term, Manifest last) throws IOException {
-        Manifest kept = backups.latestIfWhole();
-        adopt(term, ObjectName.BACKUPS, kept != null ? kept : new Manifest(last.name(), 0, 0, new TreeMap<>()));
+        for (String each : BackupShipper.cargoes(site)) {
+            Manifest kept = new Download(site, each).latestIfWhole(reportedWhenFetched -> {});
+            if (kept != null) {
+                adopt(term, each, kept);
+            }
+        }
         adopt(term, ObjectName.STORE, last);
         Term next = terms.read(term.token() + 1);
         if (next != null) {
@@ -165,9 +260,12 @@ public final class Standby implements AutoCloseable {
         terms.cut(term.token(), last.position());
     }
 
-    private void adopt(Term term, String cargo, Manifest manifest) throws IOException {
-        boolean unused =
-                site.create(new ObjectName(cargo, term.token(), 1, ObjectName.INDEX).toString(), manifest.bytes());
+    private void adopt(Term term, String cargo, Manifest state) throws IOException {
+        ObjectName name = new ObjectName(cargo, term.token(), 1, ObjectName.INDEX);
+        site.create(
+                name.toString(),
+                new Manifest(name, state.position(), state.millis(), System.currentTimeMillis(), state.files(), false)
+                        .bytes());
     }
 
     /** Takes the mark of a standby from a folder, so that nothing is fetched into it any more: for backups after a take-over, and for a store whose site is lost. */
@@ -186,7 +284,7 @@ public final class Standby implements AutoCloseable {
      */
     public Shipment rehearse(Folder scratch, Consumer<Folder> check) {
         return attempt("take over", () -> {
-            Manifest manifest = fetch(scratch);
+            Manifest manifest = fetchNewest(scratch);
             check.accept(scratch);
             String probe = Site.unfinished("drill");
             boolean unused = site.create(probe, new byte[1]);
@@ -200,7 +298,7 @@ public final class Standby implements AutoCloseable {
                 }
             }
             release(scratch);
-            return Shipment.of(manifest, lastTerm().token() + 1);
+            return shipment(manifest, lastTerm().token() + 1);
         });
     }
 
@@ -246,7 +344,7 @@ public final class Standby implements AutoCloseable {
     }
 
     private Manifest fetch(Folder folder) throws IOException {
-        Manifest fetched = fetch(folder, store, OF_STORE.asMatchPredicate());
+        Manifest fetched = fetch(folder, store, name -> StoreLayout.isData(name.replaceFirst("\\.tmp$", "")));
         if (fetched == null && StandbyMark.in(folder).token() > 0) {
             throw new IOException("nothing is there. If it is lost, " + AS_IT_IS);
         }
@@ -263,7 +361,8 @@ public final class Standby implements AutoCloseable {
             before.changing().saveIn(folder);
         });
         if (fetched != null && !StandbyMark.in(folder).whole()) {
-            Term term = shipped(terms.read(fetched.name().token()));
+            Term term = Objects.requireNonNullElse(
+                    terms.read(fetched.name().token()), Term.lost(fetched.name().token()));
             StandbyMark after = new StandbyMark(
                     term.token(), term.claim(), fetched.position(), true, new SecureRandom().nextLong());
             after.saveIn(folder);
@@ -297,5 +396,10 @@ public final class Standby implements AutoCloseable {
     @Override
     public void close() {
         site.close();
+    }
+
+    @Override
+    public String toString() {
+        return site.toString();
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.shipping;
 import dev.reknit.runtime.store.Checksummed;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.Verification;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.DataInputStream;
@@ -37,12 +38,16 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
 
     /** A program that was started on a new disk, and refused, has left a log without records. */
     private static boolean isUnused(Folder folder) throws IOException {
-        if (!folder.list().stream()
-                .allMatch(each -> each.matches("0{19}1\\.log") || each.startsWith(FolderStore.STANDBY))) {
+        return folder.list().stream().allMatch(each -> StoreLayout.isOwn(each) && !each.equals(Ticket.FILE))
+                && hasNoRecords(folder);
+    }
+
+    static boolean hasNoRecords(Folder folder) throws IOException {
+        if (folder.list().stream().filter(StoreLayout::isData).count() > 1) {
             return false;
         }
         Verification found = Verification.of(folder);
-        return found.last() == 0 && found.flaws().isEmpty();
+        return found.last() == 0 && found.flaws().isEmpty() && found.snapshots().isEmpty();
     }
 
     /**
@@ -54,7 +59,8 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
             return true;
         }
         Terms.Term own = terms.read(token);
-        boolean isSameStore = own == null ? next.name().token() > token : own.claim() == claim;
+        boolean isSameStore =
+                own == null || own.isLost() || claim == 0 ? next.name().token() >= token : own.claim() == claim;
         return isSameStore && (next.position() >= position || terms.cutAfter(token) >= 0);
     }
 

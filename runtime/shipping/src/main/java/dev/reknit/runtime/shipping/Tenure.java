@@ -1,11 +1,17 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.shipping.Terms.Term;
+import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreFailedException;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,22 +26,35 @@ final class Tenure {
     static final String GONE =
             "what was shipped is gone; mount it, or if it is lost, put an empty file named " + REFILL + " there";
 
+    /** A holder without a heartbeat object that has shipped nothing for so long is not waited for. */
+    private static final Duration LONG_AGO = Duration.ofMinutes(10);
+
     private final Site site;
     private final Terms terms;
     private final Folder folder;
     private final Terms.Guard guard;
+    private final Duration heartbeat;
+    private final Clock clock;
+    private final String place;
     private Ticket ticket;
+    private long shippedPosition;
+    private long shippedMillis;
+    private ShippingListener listener = () -> {};
 
     /**
      * Takes up a store that was just opened, without asking the site.
      *
      * @param position where its log ends
      */
-    Tenure(Site site, Folder folder, long position, Terms.Guard guard) throws IOException {
+    Tenure(Site site, Folder folder, long position, Terms.Guard guard, Duration heartbeat, Clock clock)
+            throws IOException {
         this.site = site;
         this.terms = new Terms(site);
         this.folder = folder;
         this.guard = guard;
+        this.heartbeat = heartbeat;
+        this.clock = clock;
+        place = place(folder);
         ticket = Ticket.in(folder);
         if (!ticket.ending().isEmpty()) {
             throw new StoreFailedException(ticket.ending(), null);
@@ -63,7 +82,8 @@ final class Tenure {
                 : notOurs("it has another store, last shipped by " + last.holder());
     }
 
-    Term begin() throws IOException {
+    Term begin(ShippingListener observer) throws IOException {
+        listener = observer;
         boolean wasThere = ticket().site().equals(site.toString());
         if (!wasThere) {
             site.prepare();
@@ -74,22 +94,106 @@ final class Tenure {
             if (last == null && wasThere && site.read(REFILL) == null) {
                 throw new IOException(GONE);
             }
-            Manifest there = new Download(site, ObjectName.STORE).latestIfWhole();
-            if (there != null && there.position() > ticket().resumedAt()) {
-                throw notOurs("its log goes up to position " + there.position()
-                        + ", and this is an older copy, of position " + ticket().resumedAt());
+            if (last != null) {
+                checkContinues(last);
+                if (mayBeAnothers(last)) {
+                    checkIsAbandoned(last);
+                }
+            } else {
+                shipped(0, 0);
             }
             long token = 1 + (last == null ? ticket().token() : last.token());
             Term term = new Term(token, new SecureRandom().nextLong(), false, holder(folder), guard);
-            note(known -> (last == null ? known : known.claiming(last.claim())).claiming(term.claim()));
+            note(known ->
+                    (last == null || last.isLost() ? known : known.claiming(last.claim())).claiming(term.claim()));
             if (terms.begin(term)) {
                 note(known -> known.holding(term, site));
                 if (last == null) {
                     site.delete(REFILL);
                 }
+                send(term, false);
                 return term;
             }
         }
+    }
+
+    /** Rejects a store that would take data away from the site. */
+    private void checkContinues(Term last) throws IOException {
+        Download download = new Download(site, ObjectName.STORE);
+        Heartbeat beat = Heartbeat.read(site, last.token());
+        Manifest there = download.latestIfWhole(reportedByTheUpload -> {});
+        long position = Math.max(there == null ? 0 : there.position(), beat == null ? 0 : beat.position());
+        if (position > ticket().resumedAt()) {
+            throw notOurs("its log goes up to position " + position + ", and this is an older copy, of position "
+                    + ticket().resumedAt());
+        }
+        if (last.isLost()
+                && there != null
+                && StoreLayout.id(new ShippedFolder(download, there.files())) != StoreLayout.id(folder)) {
+            throw notOurs("it has another store");
+        }
+        if (there != null && there.position() < position) {
+            listener.siteDamage("the shipments after position " + there.position() + " are missing");
+        }
+        shipped(position, there == null ? 0 : there.millis());
+    }
+
+    /**
+     * A copy of the folder has the ticket too. The last holder is known to be gone if it used this very folder, whose
+     * lock this process has, or needed the lease that this process has.
+     */
+    private boolean mayBeAnothers(Term last) throws IOException {
+        if (last.isTakeover()
+                || last.token() > ticket().token()
+                || (guard.exists() && last.guard().exists())) {
+            return false;
+        }
+        Heartbeat beat = Heartbeat.read(site, last.token());
+        if (beat != null) {
+            return !beat.place().equals(place);
+        }
+        boolean isHere = last.holder().startsWith(folder + " (")
+                && last.holder().contains(" on " + SharedFiles.thisHost() + ",");
+        return !isHere && clock.instant().toEpochMilli() - shippedMillis < LONG_AGO.toMillis();
+    }
+
+    private void checkIsAbandoned(Term last) throws IOException {
+        if (Heartbeat.isAlive(site, last.token(), clock, listener)) {
+            throw notOurs("this is a copy of " + last.holder() + ", which is running and ships there");
+        }
+        checkContinues(last);
+    }
+
+    private static String place(Folder folder) throws IOException {
+        return folder instanceof DiskFolder disk
+                ? SharedFiles.thisHost() + " " + folder + " "
+                        + Files.readAttributes(disk.path(), BasicFileAttributes.class)
+                                .fileKey()
+                : folder.toString();
+    }
+
+    /** Records for the next heartbeat how far the site has the log. */
+    synchronized void shipped(long position, long millis) {
+        shippedPosition = position;
+        shippedMillis = millis;
+    }
+
+    /** Sends a heartbeat if the term still holds, and returns whether it does. */
+    boolean beat(Term term, boolean isLast) throws IOException {
+        boolean holds = terms.isLast(term) || (confirm(term) && term.equals(check()));
+        if (holds) {
+            send(term, isLast);
+        }
+        return holds;
+    }
+
+    private void send(Term term, boolean isLast) throws IOException {
+        Heartbeat beat;
+        synchronized (this) {
+            beat = new Heartbeat(
+                    term, place, clock.instant().toEpochMilli(), heartbeat, shippedPosition, shippedMillis, isLast);
+        }
+        beat.send(site);
     }
 
     static String holder(Folder folder) {
@@ -102,13 +206,24 @@ final class Tenure {
      * @return false if the store has to begin another one, since the site was emptied, or an attempt of its own came late
      */
     boolean confirm(Term term) throws IOException {
-        Term next = terms.read(term.token() + 1);
-        if (!term.equals(terms.read(term.token())) || ticket().owns(next)) {
-            return false;
+        Term next = terms.readObject(term.token() + 1);
+        if (!term.equals(terms.readObject(term.token()))) {
+            return next == null && renew(term);
         }
-        if (next != null) {
+        if (next != null && !ticket().owns(next)) {
             throw takenOver(next);
         }
+        return next == null;
+    }
+
+    /** Writes the object of a term again that has expired or is damaged, if the site is otherwise still this term's. */
+    private boolean renew(Term term) throws IOException {
+        Term last = terms.last();
+        if (!term.equals(last) && !Term.lost(term.token()).equals(last)) {
+            return false;
+        }
+        terms.renew(term);
+        listener.siteDamage("term-" + term.token() + " is damaged or missing");
         return true;
     }
 
@@ -129,7 +244,7 @@ final class Tenure {
     private StoreFailedException notOurs(String why) {
         return new StoreFailedException(
                 "The store in " + folder + " cannot be shipped to " + site + ": " + why
-                        + ". Ship this one to an empty place, or go on with what is there: reknit takeover "
+                        + ". Ship this one to an empty site, or continue with the store that is there: reknit takeover "
                         + quoted(site) + " --to FOLDER",
                 null);
     }

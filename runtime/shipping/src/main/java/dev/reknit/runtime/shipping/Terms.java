@@ -2,17 +2,21 @@ package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.Checksummed;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Who may ship to a site. Each run of a program and each take-over begins a term, by creating the object {@code
- * term-TOKEN} with the next token. Terms are never deleted.
+ * term-TOKEN} with the next token. Reknit never deletes terms. If one expires or is damaged, its {@link
+ * Heartbeat} stands in, and the names of its indexes still show its token.
  *
  * <p>A site refuses nothing by itself, so both sides first write and then look. The first place ships, then looks for
  * the next term, and counts a shipment only if there is none. The second creates that term, then looks what was
@@ -33,14 +37,34 @@ final class Terms {
      * @param guard the lease that the holder needs
      */
     record Term(long token, long claim, boolean isTakeover, String holder, Guard guard) {
+        /** Stands for a term of which only the token is known. */
+        static Term lost(long token) {
+            return new Term(token, 0, false, "an unknown process", Guard.NONE);
+        }
+
+        boolean isLost() {
+            return claim == 0;
+        }
+
+        static Term read(long token, DataInputStream in) throws IOException {
+            return new Term(
+                    token,
+                    in.readLong(),
+                    in.readBoolean(),
+                    in.readUTF(),
+                    new Guard(in.readUTF(), Duration.ofMillis(in.readLong())));
+        }
+
+        void write(DataOutputStream out) throws IOException {
+            out.writeLong(claim);
+            out.writeBoolean(isTakeover);
+            out.writeUTF(holder);
+            out.writeUTF(guard.members);
+            out.writeLong(guard.length.toMillis());
+        }
+
         private byte[] bytes() {
-            return Checksummed.write(out -> {
-                out.writeLong(claim);
-                out.writeBoolean(isTakeover);
-                out.writeUTF(holder);
-                out.writeUTF(guard.members);
-                out.writeLong(guard.length.toMillis());
-            });
+            return Checksummed.write(this::write);
         }
     }
 
@@ -59,23 +83,43 @@ final class Terms {
 
     @Nullable
     Term read(long token) throws IOException {
+        Term term = readObject(token);
+        Heartbeat heartbeat = term == null || term.isLost() ? Heartbeat.read(site, token) : null;
+        return heartbeat == null ? term : heartbeat.term();
+    }
+
+    /** Reads the object of the term alone, in one request. */
+    @Nullable
+    Term readObject(long token) throws IOException {
         byte[] bytes = site.read(TERM + token);
-        if (bytes == null) {
-            return null;
+        try {
+            return bytes == null ? null : Term.read(token, Checksummed.read(bytes, TERM + token));
+        } catch (IOException damaged) {
+            return Term.lost(token);
         }
-        DataInputStream in = Checksummed.read(bytes, TERM + token);
-        return new Term(
-                token,
-                in.readLong(),
-                in.readBoolean(),
-                in.readUTF(),
-                new Guard(in.readUTF(), Duration.ofMillis(in.readLong())));
+    }
+
+    void renew(Term term) throws IOException {
+        site.replace(TERM + term.token, term.bytes());
+    }
+
+    /** Returns, from one listing, whether the object of a term exists and no later term has left a trace. */
+    boolean isLast(Term term) throws IOException {
+        List<String> names = site.list();
+        return names.contains(TERM + term.token) && lastToken(names) == term.token;
+    }
+
+    private static long lastToken(List<String> names) {
+        NavigableSet<Long> tokens = tokens(names, TERM);
+        tokens.addAll(tokens(names, Heartbeat.PREFIX));
+        ObjectName.parse(names).filter(ObjectName::isIndex).forEach(each -> tokens.add(each.token()));
+        return tokens.isEmpty() ? 0 : tokens.last();
     }
 
     @Nullable
     Term last() throws IOException {
-        NavigableSet<Long> tokens = tokens(TERM);
-        return tokens.isEmpty() ? null : read(tokens.last());
+        long token = lastToken(site.list());
+        return token == 0 ? null : Objects.requireNonNullElse(read(token), Term.lost(token));
     }
 
     /** False if another one has that token. */
@@ -102,13 +146,13 @@ final class Terms {
 
     /** That position of the first take-over after a term; -1 if none was finished. */
     long cutAfter(long token) throws IOException {
-        Long next = tokens(CUT).higher(token);
+        Long next = tokens(site.list(), CUT).higher(token);
         byte[] bytes = next == null ? null : site.read(CUT + next);
         return bytes == null ? -1 : Checksummed.read(bytes, CUT + next).readLong();
     }
 
-    private NavigableSet<Long> tokens(String prefix) throws IOException {
-        return site.list().stream()
+    private static NavigableSet<Long> tokens(List<String> names, String prefix) {
+        return names.stream()
                 .filter(each -> each.startsWith(prefix) && each.matches("\\w+-\\d{1,18}"))
                 .map(each -> Long.valueOf(each.substring(prefix.length())))
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -2,6 +2,7 @@ package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.Checksummed;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.store.internal.SmallFiles;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -22,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 record Ticket(long token, String site, List<Long> claims, long resumedAt, String ending) {
     static final Ticket NONE = new Ticket(0, "", List.of(), Long.MAX_VALUE, "");
-    static final String FILE = "shipping";
+    static final String FILE = StoreLayout.TICKET;
 
     private static final int MOST_CLAIMS = 16;
 
     boolean owns(Terms.@Nullable Term term) {
-        return term != null && claims.contains(term.claim());
+        return term != null && (term.isLost() ? term.token() == token : claims.contains(term.claim()));
     }
 
     Ticket claiming(long claim) {

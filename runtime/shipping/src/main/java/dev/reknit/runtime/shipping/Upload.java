@@ -1,9 +1,15 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,140 +18,334 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Writes one cargo to a site during one term. What the site has of a file is not sent again, also after a failure or a
- * restart. For one thread.
+ * Writes one cargo to a site during one term. Bytes that the site has are not sent again, even after a restart, and a
+ * local file replaces the site's copy only if its checksums hold. For one thread.
  */
 final class Upload {
-    /** An extent that is smaller is sent again with what follows it, so that a segment does not end up in thousands. */
-    static final int SMALL = 256 << 10;
-
-    private static final int LARGEST = 4 << 20;
+    private static final int SMALL_EXTENT = 256 << 10;
+    private static final int FEWEST_TAILS = 100;
+    private static final int MOST_TAILS = 2_000;
+    private static final int FILES_PER_TAIL = 5;
+    private static final long TOLERATED_GARBAGE = 1 << 20;
 
     private final Site site;
-    private final Runnable progress;
-    private final Map<String, ShippedFile> sent = new HashMap<>();
+    private final Folder folder;
+    private final ShippingListener listener;
+    private final Download download;
+    private final SortedMap<String, ShippedFile> sent = new TreeMap<>();
 
-    /** Those of them that are known to be of the files as they are now. */
+    /** The files whose sent extents are known to be a prefix of their valid content. */
     private final Set<String> compared = new HashSet<>();
 
+    /** The files that are damaged or missing locally, so that the site's copy stands in. */
+    private final Set<String> substituted = new HashSet<>();
+
+    private final Set<String> lost = new HashSet<>();
+    private final Map<Bundler.Content, Extent> uploaded = new ConcurrentHashMap<>();
+
+    /** The objects of the current generation, with extents to verify them by. */
+    private Map<String, List<Extent>> objects = new ConcurrentHashMap<>();
+
     private ObjectName last;
+    private int tails;
+    private long garbageLeft;
+    private boolean isRewritten;
+    private boolean followsErasure;
 
     /**
-     * Goes on from what the site has.
+     * An index with its tails.
      *
-     * @param progress is run for each object that was written
+     * @param objects grows as tails are added
      */
-    Upload(Site site, String cargo, long token, Runnable progress) throws IOException {
+    record Generation(Manifest index, Map<String, List<Extent>> objects) {}
+
+    /** Continues from the newest readable state at the site. */
+    Upload(Site site, Folder folder, String cargo, long token, ShippingListener listener) throws IOException {
         this.site = site;
-        this.progress = progress;
-        last = new ObjectName(cargo, token, 0, ObjectName.INDEX);
-        Manifest there = new Download(site, cargo).latestIfWhole();
+        this.folder = folder;
+        this.listener = listener;
+        download = new Download(site, cargo);
+        List<ObjectName> existing = ObjectName.list(site, cargo);
+        last = existing.stream()
+                .filter(each -> each.token() == token)
+                .reduce(new ObjectName(cargo, token, 0, ObjectName.INDEX), (one, later) -> later);
+        Manifest there = download.latestIfWhole(listener::siteDamage);
         if (there != null) {
             sent.putAll(there.files());
-            forgetMissing();
+            lost.addAll(there.objects().keySet());
+            existing.forEach(each -> lost.remove(each.toString()));
+            lost.stream().findAny().ifPresent(each -> listener.siteDamage(each + " is missing"));
         }
     }
 
-    /** Looks which objects the site has lost. */
-    void forgetMissing() throws IOException {
-        Set<String> objects = Set.copyOf(site.list());
-        sent.replaceAll((name, file) -> new ShippedFile(
-                file.size(),
-                file.extents().stream()
-                        .takeWhile(each -> objects.contains(each.object()))
-                        .toList()));
+    /** Has the next index do without some objects. */
+    void replace(Set<String> lostObjects) {
+        lost.addAll(lostObjects);
+        uploaded.values().removeIf(each -> lostObjects.contains(each.object()));
     }
 
-    /** Has files be compared with what was sent, since they may have changed otherwise than by growing. */
+    /** Has files compared again, because they may have changed other than by growing. */
     void distrust(Predicate<String> names) {
         compared.removeIf(names);
     }
 
-    ShippedFile sent(String name) {
+    /** Has the files that a failed shipment did not deliver verified again, since it may be long until the next. */
+    void distrustUnsent() {
+        compared.retainAll(sent.keySet());
+    }
+
+    /** Has the next index leave no trace of erased records and deleted files at the site. */
+    void erased() {
+        distrust(StoreLayout::isSegment);
+        uploaded.clear();
+        followsErasure = true;
+    }
+
+    Set<String> names() {
+        return sent.keySet();
+    }
+
+    /** Opens the content that the next shipment gives a file. */
+    DataFile open(String name, Folder local) throws IOException {
+        return (substituted.contains(name) ? new ShippedFolder(download, sent) : local).open(name);
+    }
+
+    /** Keeps the site's copy of a file that is damaged or missing locally. */
+    StoreFiles.Part substitute(String name, String reason) {
+        if (substituted.add(name)) {
+            listener.localDamage(name + " in " + folder + ": " + reason);
+        }
+        return retained(name);
+    }
+
+    /** Describes a file as the site has it. */
+    StoreFiles.Part retained(String name) {
+        return new StoreFiles.Part(name, sent(name).size(), sent(name).end(), 0);
+    }
+
+    private ShippedFile sent(String name) {
         return sent.getOrDefault(name, ShippedFile.EMPTY);
     }
 
-    /** Sends what is missing of some files. Nobody reads it before it is in an index. */
-    SortedMap<String, ShippedFile> send(Folder folder, List<StoreFiles.Part> parts) throws IOException {
-        SortedMap<String, ShippedFile> files = new TreeMap<>();
+    /**
+     * Checks local files before they are shipped. The caller has verified the records of segments.
+     *
+     * @return the parts to ship
+     * @throws StoreCorruptException if one is damaged, and the site has no copy of it
+     */
+    List<StoreFiles.Part> verify(List<StoreFiles.Part> parts) throws IOException {
+        List<StoreFiles.Part> verified = new ArrayList<>();
         for (StoreFiles.Part each : parts) {
-            if (!compared.contains(each.name()) || sent(each.name()).end() != each.end()) {
-                try (DataFile file = folder.open(each.name())) {
-                    send(each, file);
+            if (!compared.contains(each.name())) {
+                compare(each);
+                compared.add(each.name());
+                listener.progress();
+            }
+            verified.add(substituted.contains(each.name()) ? retained(each.name()) : each);
+        }
+        return verified;
+    }
+
+    private void compare(StoreFiles.Part part) throws IOException {
+        String name = part.name();
+        Flaw flaw;
+        try {
+            flaw = StoreLayout.verify(folder, name);
+        } catch (NoSuchFileException gone) {
+            flaw = Flaw.damaged(name, 0, "the file is missing");
+        }
+        if (flaw != null) {
+            if (!sent.containsKey(name)) {
+                throw new StoreCorruptException(folder.toString(), flaw);
+            }
+            substitute(name, flaw.text());
+            return;
+        }
+        substituted.remove(name);
+        List<Extent> extents = sent(name).extents();
+        try (DataFile file = folder.open(name)) {
+            long end = 0;
+            for (int i = 0; i < extents.size(); end += extents.get(i++).length()) {
+                if (end + extents.get(i).length() > part.end()
+                        || !extents.get(i).isIn(file, end)) {
+                    if (StoreLayout.isSegment(name)) {
+                        sent.put(name, new ShippedFile(part.bytes(), extents.subList(0, i)));
+                    } else {
+                        sent.remove(name);
+                    }
+                    isRewritten = true;
+                    return;
                 }
             }
-            files.put(each.name(), sent(each.name()));
-        }
-        return files;
-    }
-
-    private void send(StoreFiles.Part part, DataFile file) throws IOException {
-        List<Extent> extents = new ArrayList<>();
-        long end = 0;
-        for (Extent each : sent(part.name()).extents()) {
-            long next = end + each.length();
-            boolean fits = next == part.end() || next < part.end() && each.length() >= SMALL;
-            if (!fits || !compared.contains(part.name()) && !each.isIn(file, end)) {
-                break;
-            }
-            extents.add(each);
-            end = next;
-        }
-        sent.put(part.name(), new ShippedFile(part.bytes(), extents));
-        compared.add(part.name());
-        while (end < part.end()) {
-            byte[] bytes = Extent.read(file, end, (int) Math.min(LARGEST, part.end() - end));
-            extents.add(Extent.of(write(ObjectName.DATA, bytes), bytes));
-            end += bytes.length;
         }
     }
 
-    Manifest index(long position, long millis, SortedMap<String, ShippedFile> files) throws IOException {
-        Manifest manifest = new Manifest(last.next(ObjectName.INDEX), position, millis, files);
-        write(ObjectName.INDEX, manifest.bytes());
-        sent.keySet().retainAll(files.keySet());
-        compared.retainAll(files.keySet());
-        return manifest;
-    }
-
-    /** Only right after an index or a tail that was written without a failure. */
-    void tail(Tail tail) throws IOException {
-        write(ObjectName.TAIL, tail.bytes());
-    }
-
-    private ObjectName write(String kind, byte[] bytes) throws IOException {
-        last = last.next(kind);
-        if (!Terms.create(site, last.toString(), bytes)) {
-            throw new IOException("something else has written " + last + "; give each store a place of its own");
-        }
-        progress.run();
-        return last;
+    /** Returns whether tails have piled up, or cannot express the change. A large index is written less often. */
+    boolean needsIndex() {
+        int mostTails = Math.min(MOST_TAILS, Math.max(FEWEST_TAILS, sent.size() / FILES_PER_TAIL));
+        return tails >= mostTails || garbageLeft <= 0 || isRewritten || followsErasure || !lost.isEmpty();
     }
 
     /**
-     * Deletes what an index has made needless. Any thread may, at any later time: no index after it has any of that.
+     * Ships the growth of some files. Allowed only right after a shipment that succeeded.
      *
-     * @param index one that was {@linkplain Tenure#confirm confirmed}
-     * @return whether the site has all that the index needs
+     * @param check runs when all bytes are read, before anything becomes visible
      */
-    static boolean sweep(Site site, Manifest index) throws IOException {
-        Set<String> needed = index.objects();
-        needed.add(index.name().toString());
-        List<ObjectName> needless = new ArrayList<>();
-        for (ObjectName each : ObjectName.list(site, index.name().cargo())) {
-            if (!needed.remove(each.toString()) && ObjectName.ORDER.compare(each, index.name()) < 0) {
-                needless.add(each);
+    void tail(long position, long millis, List<StoreFiles.Part> parts, List<String> deleted, Worker.Job check)
+            throws IOException {
+        last = last.next(ObjectName.TAIL);
+        Bundler bundler = new Bundler(last, uploaded, this::write);
+        Map<StoreFiles.Part, List<Supplier<Extent>>> planned = new HashMap<>();
+        for (StoreFiles.Part each : parts) {
+            if (each.end() > sent(each.name()).end()) {
+                FilePlan plan = new FilePlan(each, bundler);
+                planned.put(each, plan.withGrowth());
             }
         }
-        if (!needed.isEmpty()) {
-            return false;
+        byte[] payload = bundler.finish();
+        Tail tail = new Tail(position, millis, deleted, resolved(planned), payload);
+        check.run();
+        write(last.toString(), tail.bytes());
+        deleted.forEach(each -> garbageLeft -= sent(each).end());
+        tail.applyTo(sent);
+        deleted.forEach(compared::remove);
+        deleted.forEach(substituted::remove);
+        uploaded.clear();
+        tails++;
+    }
+
+    /** Begins a generation with exactly these files. It depends on no tail, and on no mostly unused bundle. */
+    Generation index(long position, long millis, List<StoreFiles.Part> parts, Worker.Job check) throws IOException {
+        last = last.next(ObjectName.INDEX);
+        Bundler bundler = new Bundler(last, uploaded, this::write);
+        Predicate<Extent> mustMove = mustMove(parts);
+        Map<StoreFiles.Part, List<Supplier<Extent>>> planned = new HashMap<>();
+        for (StoreFiles.Part each : parts) {
+            planned.put(each, new FilePlan(each, bundler).compacting(mustMove).withGrowth());
         }
-        for (ObjectName each : needless) {
-            site.delete(each.toString());
+        bundler.finish();
+        Manifest index = new Manifest(last, position, millis, millis, resolved(planned), followsErasure);
+        check.run();
+        objects = new ConcurrentHashMap<>(index.objects());
+        write(last.toString(), index.bytes());
+        sent.clear();
+        sent.putAll(index.files());
+        compared.retainAll(sent.keySet());
+        substituted.retainAll(sent.keySet());
+        uploaded.clear();
+        lost.clear();
+        download.forgetObjects();
+        tails = 0;
+        garbageLeft = TOLERATED_GARBAGE + index.dataBytes() / 2;
+        isRewritten = false;
+        followsErasure = false;
+        return new Generation(index, objects);
+    }
+
+    private Predicate<Extent> mustMove(List<StoreFiles.Part> parts) {
+        Map<String, Integer> used = parts.stream()
+                .flatMap(each -> sent(each.name()).extents().stream())
+                .distinct()
+                .collect(Collectors.toMap(Extent::object, Extent::length, Integer::sum));
+        int slack = isRewritten || followsErasure ? 1 : 2;
+        return each -> each.object().endsWith(ObjectName.TAIL)
+                || lost.contains(each.object())
+                || slack * used.getOrDefault(each.object(), 0) < each.objectBytes();
+    }
+
+    private static SortedMap<String, ShippedFile> resolved(Map<StoreFiles.Part, List<Supplier<Extent>>> planned) {
+        SortedMap<String, ShippedFile> files = new TreeMap<>();
+        planned.forEach((part, extents) -> files.put(
+                part.name(),
+                new ShippedFile(
+                        part.bytes(), extents.stream().map(Supplier::get).toList())));
+        return files;
+    }
+
+    private void write(String object, byte[] bytes) throws IOException {
+        if (!Terms.create(site, object, bytes)) {
+            throw new IOException("something else has written " + object + "; give each store a site of its own");
         }
-        return true;
+        objects.put(object, List.of(Extent.of(object, bytes)));
+        listener.progress();
+    }
+
+    /** The extents that a shipment gives one file. Adjacent bytes that are sent become one extent. */
+    private final class FilePlan {
+        private final StoreFiles.Part part;
+        private final Bundler bundler;
+        private final List<Supplier<Extent>> extents = new ArrayList<>();
+        private final ByteArrayOutputStream run = new ByteArrayOutputStream();
+
+        FilePlan(StoreFiles.Part part, Bundler bundler) {
+            this.part = part;
+            this.bundler = bundler;
+        }
+
+        /** A small extent merges with a comparable number of bytes behind it, so that a segment has few. */
+        FilePlan compacting(Predicate<Extent> mustMove) throws IOException {
+            List<Extent> had = sent(part.name()).extents();
+            int firstMerged = had.size();
+            for (long behind = part.end() - sent(part.name()).end(); firstMerged > 0; firstMerged--) {
+                Extent before = had.get(firstMerged - 1);
+                if (!mustMove.test(before) && before.length() > Math.min(4 * behind, SMALL_EXTENT)) {
+                    break;
+                }
+                behind += before.length();
+            }
+            long at = 0;
+            for (int i = 0; i < had.size(); i++) {
+                Extent each = had.get(i);
+                if (i >= firstMerged || mustMove.test(each)) {
+                    send(reread(each, at));
+                } else {
+                    endRun();
+                    extents.add(() -> each);
+                }
+                at += each.length();
+            }
+            return this;
+        }
+
+        /** The local file may have been damaged since it was shipped. */
+        private byte[] reread(Extent extent, long at) throws IOException {
+            ByteBuffer bytes = ByteBuffer.allocate(extent.length());
+            try (DataFile file = folder.open(part.name())) {
+                file.read(at, bytes);
+            } catch (NoSuchFileException gone) {
+                return download.fetch(extent);
+            }
+            return extent.matches(bytes.array()) ? bytes.array() : download.fetch(extent);
+        }
+
+        List<Supplier<Extent>> withGrowth() throws IOException {
+            for (long at = sent(part.name()).end(); at < part.end(); at += Bundler.LARGEST) {
+                try (DataFile file = folder.open(part.name())) {
+                    send(Extent.read(file, at, (int) Math.min(Bundler.LARGEST, part.end() - at)));
+                }
+            }
+            endRun();
+            return extents;
+        }
+
+        private void send(byte[] bytes) throws IOException {
+            if (run.size() + bytes.length > Bundler.LARGEST) {
+                endRun();
+            }
+            run.writeBytes(bytes);
+        }
+
+        private void endRun() throws IOException {
+            if (run.size() > 0) {
+                extents.add(bundler.add(run.toByteArray()));
+                run.reset();
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.shipping;
 
 import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreFailedException;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +17,8 @@ import java.util.function.Consumer;
 final class Worker {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int DAMAGE_BACKOFF = 5;
 
     private final Thread thread;
     private final long pauseNanos;
@@ -74,6 +77,7 @@ final class Worker {
             asked = false;
             CompletableFuture<Boolean> round = next;
             next = new CompletableFuture<>();
+            long began = System.nanoTime();
             try {
                 job.run();
                 retryNanos = 0;
@@ -82,6 +86,10 @@ final class Worker {
                     failures.accept(e);
                 }
                 retryNanos = Math.min(LONGEST_RETRY_NANOS, Math.max(FIRST_RETRY_NANOS, 2 * retryNanos));
+                if (e instanceof StoreCorruptException) {
+                    // Damage lasts, and finding it again may read the whole store.
+                    retryNanos += DAMAGE_BACKOFF * (System.nanoTime() - began);
+                }
             }
             round.complete(retryNanos == 0);
             long until = System.nanoTime() + (retryNanos == 0 ? pauseNanos : retryNanos);

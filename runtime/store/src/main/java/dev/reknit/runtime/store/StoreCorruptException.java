@@ -37,7 +37,7 @@ public final class StoreCorruptException extends StoreException {
         return new StoreCorruptException(
                 flaw,
                 "The backups in " + repository + " are damaged: " + flaw.file() + ", at byte " + flaw.offset() + ": "
-                        + flaw.text() + ". Which of them are whole, says: reknit verify " + repository);
+                        + flaw.text() + ". To see the affected files, run: reknit verify " + repository);
     }
 
     /** The name of the damaged file. */

@@ -212,6 +212,18 @@ public final class StoreFiles {
         }
     }
 
+    /** Returns whether reading the log takes keys. */
+    public static boolean isEncrypted(Folder folder) throws IOException {
+        for (long each : Segments.in(folder)) {
+            try (DataFile file = folder.open(Segments.name(each))) {
+                if (!header(file, each).key().isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     private static FileHeader header(DataFile segment, long first) throws IOException {
         FileHeader header = FileHeader.read(segment, FileHeader.Kind.SEGMENT, first);
         if (header == null) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.store;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         }
         List<Snapshot> whole = whole(folder, SnapshotFile.Extent.ALL, reading, flaws);
         long first = scans.isEmpty() ? 0 : scans.get(0).first();
-        if (reach(whole) < first - 1) {
+        if (reach(whole) < first - 1 && !showsErasure(folder, scans)) {
             flaws.add(Flaw.damaged(
                     scans.get(0).name(),
                     0,
@@ -65,6 +66,20 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                             + " cannot be recovered"));
         }
         return new Verification(first, last, whole, flaws);
+    }
+
+    /** An erasure begins a segment with a closing mark. It may have deleted the checkpoint that covered the pruned log. */
+    private static boolean showsErasure(Folder folder, List<SegmentScan> scans) throws IOException {
+        for (SegmentScan each : scans) {
+            try (DataFile file = folder.open(each.name())) {
+                ByteBuffer frame = ByteBuffer.allocate(Frame.HEADER);
+                file.read(FileHeader.BYTES, frame);
+                if (each.next() > each.first() && Frame.type(frame, 0) == Frame.CLOSED) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static Flaw tooShort(List<SegmentScan> scans, long last, long promised) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,6 +66,11 @@ class BackedUpTest {
             body.run();
         }
 
+        @BackedUp(value = REPORTS, exclude = "*.log")
+        void excluding(Body body) throws IOException {
+            body.run();
+        }
+
         @BackedUp(value = REPORTS, maxWait = 0)
         void impatient() {
             assertBackedUp(REPORTS);
@@ -110,6 +116,25 @@ class BackedUpTest {
 
         assertThat(MAY).hasContent("old");
         assertThat(Path.of(ROOT, "$BACKUPS")).doesNotExist();
+    }
+
+    @Test
+    void excludedFilesAndLostAndFound_areLeftAlone() throws IOException {
+        Path ofVolume = Files.createDirectory(Path.of(REPORTS, "lost+found"));
+        Files.setPosixFilePermissions(ofVolume, Set.of());
+        try {
+            assertThatThrownBy(() -> writer.excluding(() -> {
+                        Tree.write(MAY, "new");
+                        Tree.write(Path.of(REPORTS, "run.log"), "why it failed");
+                        throw failure;
+                    }))
+                    .isSameAs(failure);
+        } finally {
+            Files.delete(ofVolume);
+        }
+
+        assertThat(MAY).hasContent("old");
+        assertThat(Path.of(REPORTS, "run.log")).hasContent("why it failed");
     }
 
     @Test

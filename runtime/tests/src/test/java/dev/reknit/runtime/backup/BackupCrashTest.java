@@ -57,7 +57,7 @@ class BackupCrashTest {
 
     private static Backup backUp(BackupRepository backups, int version) throws IOException {
         BackupOptions options = BackupOptions.DEFAULTS.withName("v" + version);
-        return backups.write("data", false, options, (known, writer) -> {
+        return backups.write("data", null, options, (known, writer) -> {
             new FolderBackup(above.resolve("v" + version), any -> false, options, known, writer).run();
             return 0L;
         });
@@ -119,7 +119,7 @@ class BackupCrashTest {
             for (int i = 0; i < VERSIONS; i++) {
                 BackupOptions options = BackupOptions.DEFAULTS;
                 int version = i;
-                Backup backup = backups.write("data", false, options, (known, writer) -> {
+                Backup backup = backups.write("data", null, options, (known, writer) -> {
                     new FolderBackup(above.resolve("v" + version), any -> false, options, known, writer).run();
                     return 0L;
                 });

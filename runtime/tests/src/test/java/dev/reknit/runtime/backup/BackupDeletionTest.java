@@ -89,7 +89,7 @@ class BackupDeletionTest {
         assertThatThrownBy(() -> backups.delete(List.of(1L, 9L)))
                 .isInstanceOf(StoreException.class)
                 .hasMessage(
-                        "There is no backup 9 in a simulated disk. Which there are, says: reknit backups a simulated disk");
+                        "There is no backup 9 in a simulated disk. To list them, run: reknit backups a simulated disk");
         assertThatThrownBy(() -> backups.numberOf("nightly"))
                 .hasMessage("Several backups in a simulated disk are named nightly. Say which by their numbers: 2 3");
         backUp("");

@@ -44,6 +44,13 @@ class RetentionTest {
     }
 
     @Test
+    void window_keepsAllBackupsThatCoverIt() {
+        assertThat(kept("within 1h", 1))
+                .containsExactly("2026-12-24T19:30:00Z", "2026-12-24T20:00:00Z", "2026-12-24T20:30:00Z");
+        assertThat(kept("within 2 days, 4 daily", 9)).hasSize(2 * 48 + 1 + 1);
+    }
+
+    @Test
     void rulesOfAnotherForm_areRefused() {
         for (String each : List.of("", "7", "0 daily", "7 days", "daily 7", "7 daily; 2 weekly")) {
             assertThatThrownBy(() -> Retention.of(each))

@@ -87,7 +87,7 @@ class StoresTest {
     @CsvSource({
         "folder, '', empty",
         "folder, ${DATA}/store, variable",
-        "backup.to, s3://id:hush@bucket/shop, local path",
+        "backup.to, s3//bucket/shop, mistyped URL",
         "ship.to, ann@nas:/shop, sftp://",
         "ship.to, gs://bucket, gs:",
         "ship.quorum, 'a,$B,c', variable",

@@ -11,6 +11,7 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -29,7 +30,10 @@ final class FirstPlace implements AutoCloseable {
     long counted;
 
     private final Site site;
-    private Shipper shipper;
+    final VirtualTime time = VirtualTime.manual();
+    Duration grace = Duration.ZERO;
+    Shipper shipper;
+    private Sweeper sweeper;
 
     FirstPlace(Site site) throws IOException {
         this.site = site;
@@ -40,8 +44,10 @@ final class FirstPlace implements AutoCloseable {
 
     private void open() throws IOException {
         store = new PinnedStore(FolderStore.open(disk.open(), SETTINGS));
-        Tenure tenure = new Tenure(site, store.files(), store.durable(), Terms.Guard.NONE);
-        shipper = new Shipper(store, site, tenure, VirtualTime.manual(), () -> {});
+        Tenure tenure =
+                new Tenure(site, store.files(), store.durable(), Terms.Guard.NONE, Duration.ofSeconds(30), time);
+        shipper = new Shipper(store, site, tenure, time, null, () -> {});
+        sweeper = new Sweeper(site, grace, () -> {});
     }
 
     void restart() throws IOException {
@@ -57,11 +63,11 @@ final class FirstPlace implements AutoCloseable {
         ship();
         append(1);
         ship();
-        shipper.sweep();
+        sweep();
         restart();
         checkpoint();
         ship();
-        shipper.sweep();
+        sweep();
     }
 
     void append(int records) {
@@ -82,6 +88,10 @@ final class FirstPlace implements AutoCloseable {
     void ship() throws IOException {
         assertThat(shipper.ship()).isTrue();
         counted = Math.max(counted, shipper.position());
+    }
+
+    boolean sweep() throws IOException {
+        return shipper.sweep(sweeper);
     }
 
     static List<Long> records(Store store, long from) {

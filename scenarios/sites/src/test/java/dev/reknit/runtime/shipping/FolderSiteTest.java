@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.sites.RepositoryContract;
+import dev.reknit.sites.ShippingContract;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +25,12 @@ class FolderSiteTest extends SiteContract {
     int sample() {
         return 5;
     }
+
+    @Nested
+    class AsRepository extends RepositoryContract {}
+
+    @Nested
+    class AsOnlyCopy extends ShippingContract {}
 
     @Test
     void checkpointAtEachMomentOfAShipment_leavesItWhole() throws IOException {

@@ -1,7 +1,11 @@
 package dev.reknit.runtime.shipping;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.sites.DamageContract;
+import dev.reknit.sites.RepositoryContract;
+import dev.reknit.sites.ShippingContract;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -14,8 +18,13 @@ import org.jclouds.blobstore.BlobStoreContext;
 import org.jclouds.blobstore.TransientApiMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 
 class S3SiteTest extends SiteContract {
     @TempDir
@@ -64,6 +73,31 @@ class S3SiteTest extends SiteContract {
         return 37;
     }
 
+    @Nested
+    class AsRepository extends RepositoryContract {
+        @Override
+        protected String address() {
+            return S3SiteTest.this.address();
+        }
+    }
+
+    @Nested
+    class AsOnlyCopy extends ShippingContract {
+        @Override
+        protected String address() {
+            return S3SiteTest.this.address();
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "runs on folders by default")
+    class WithDamage extends DamageContract {
+        @Override
+        protected String address() {
+            return S3SiteTest.this.address();
+        }
+    }
+
     @Test
     void wrongSecretOrBucket_isNotTakenForAnEmptySite() {
         try (Site forbidden = Site.at(address("sites", "wrong"), null);
@@ -73,5 +107,23 @@ class S3SiteTest extends SiteContract {
                     .hasMessageContaining("give credentials");
             assertThatThrownBy(missing::list).isInstanceOf(IOException.class).hasMessageContaining("bucket");
         }
+    }
+
+    public static final class StubProvider implements AwsCredentialsProvider {
+        @Override
+        public AwsCredentials resolveCredentials() {
+            return AwsBasicCredentials.create("shop", "right");
+        }
+    }
+
+    @Test
+    void credentialsProvider_isUsedWhenNamed() throws IOException {
+        String address = address().replaceFirst("&credentials=.*", "&credentialsProvider=");
+        try (Site provided = Site.at(address + StubProvider.class.getName(), null)) {
+            assertThat(provided.create("one", new byte[1])).isTrue();
+        }
+        assertThatThrownBy(() -> Site.at(address + "hush", null))
+                .hasMessageContaining("allowed: default")
+                .hasMessageNotContaining("hush");
     }
 }

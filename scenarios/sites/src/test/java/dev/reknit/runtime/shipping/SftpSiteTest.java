@@ -3,6 +3,9 @@ package dev.reknit.runtime.shipping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.sites.DamageContract;
+import dev.reknit.sites.RepositoryContract;
+import dev.reknit.sites.ShippingContract;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -20,7 +23,9 @@ import org.apache.sshd.sftp.SftpModuleProperties;
 import org.apache.sshd.sftp.server.SftpSubsystemFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class SftpSiteTest extends SiteContract {
@@ -77,6 +82,32 @@ class SftpSiteTest extends SiteContract {
     @Override
     int sample() {
         return 37;
+    }
+
+    @Nested
+    class AsRepository extends RepositoryContract {
+        @Override
+        protected String address() {
+            return SftpSiteTest.this.address();
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "logs in for each command")
+    class AsOnlyCopy extends ShippingContract {
+        @Override
+        protected String address() {
+            return SftpSiteTest.this.address();
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "logs in for each command")
+    class WithDamage extends DamageContract {
+        @Override
+        protected String address() {
+            return SftpSiteTest.this.address();
+        }
     }
 
     @Test

@@ -10,6 +10,9 @@ final class WatchedSite implements Site {
     private Worker.Job event;
     long bytesSent;
 
+    /** Counts the creation of an object twice. */
+    int requests;
+
     WatchedSite(Site site) {
         this.site = site;
     }
@@ -26,7 +29,8 @@ final class WatchedSite implements Site {
         return came;
     }
 
-    private void moment() throws IOException {
+    private synchronized void moment() throws IOException {
+        requests++;
         if (left >= 0 && left-- == 0) {
             event.run();
         }
@@ -44,6 +48,12 @@ final class WatchedSite implements Site {
         boolean created = site.create(name, bytes);
         moment();
         return created;
+    }
+
+    @Override
+    public void replace(String name, byte[] bytes) throws IOException {
+        moment();
+        site.replace(name, bytes);
     }
 
     @Override

@@ -17,7 +17,7 @@ public class Ledger {
         this.name = name;
     }
 
-    @Journaled
+    @Journaled(arguments = true)
     public void book(String entry) {
         entries.add(entry);
     }

@@ -121,7 +121,11 @@ public final class LiveRestore {
         }
         return schedule.using(backups -> {
             try (Archive archive = Archive.before(
-                    store.store(), backups, String.valueOf(store.store().files()), moment, schedule.keys())) {
+                    store.store(),
+                    backups,
+                    backups.sourceOf(Objects.requireNonNull(store.store().files())),
+                    moment,
+                    schedule.keys())) {
                 Timeline all = archive == null ? own : archive.timeline(store.store());
                 return load(all, all.withPartners(first.identity()));
             } catch (IOException e) {

@@ -1,0 +1,23 @@
+package dev.reknit.cli;
+
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.view.Json;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** {@code reknit init TARGET}. */
+@Command(
+        name = "init",
+        mixinStandardHelpOptions = true,
+        description =
+                "Declares a place to be a backup repository, so that backups go there although an earlier one is lost.")
+final class InitCommand extends RepositoryCommand {
+    @Override
+    public Integer call() {
+        try (BackupRepository backups = arguments.create(target, "")) {
+            backups.initialize();
+        }
+        out().println(json ? Json.of(Map.of("initialized", "" + target)) : target + " is ready for backups.");
+        return 0;
+    }
+}

@@ -1,0 +1,195 @@
+package dev.reknit.runtime.backup;
+
+import dev.reknit.runtime.store.BackupFile;
+import dev.reknit.runtime.store.SharedFiles;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/** Writes one backup: chooses the earlier backups to build on, checks them, and saves the manifest last. */
+final class BackupRun {
+    /** After so many packs the progress is saved, so that an interrupted backup continues from there. */
+    private static final int PACKS = 4;
+
+    /** Each backup of a folder reads back so much of the previous one; each time another part. */
+    private static final long SCRUB_BYTES = 16 << 20;
+
+    private final Storage storage;
+    private final Catalog catalog;
+    private final InstantSource clock;
+    private final Source source;
+    private final BackupOptions options;
+    private final Instant begun;
+    private final long repository;
+    private final String host = SharedFiles.thisHost();
+
+    /** The earlier backups of the source, newest first. */
+    private final List<Manifest> same;
+
+    private final BackupKind kind;
+    private final long number;
+    private final PackWriter packs;
+    private final EntryWriter list;
+    private final BackupWriter writer;
+    private int unsaved;
+    private boolean isEnding;
+
+    /**
+     * The subject of a backup.
+     *
+     * @param name as in {@link Backup#source}
+     * @param isSavepoint whether the backup lives for one call, so that checks of the long term are skipped
+     */
+    record Source(String name, String id, boolean isStore, boolean isSavepoint) {}
+
+    BackupRun(Storage storage, Catalog catalog, InstantSource clock, Source source, BackupOptions options)
+            throws IOException {
+        this.storage = storage;
+        this.catalog = catalog;
+        this.clock = clock;
+        this.source = source;
+        this.options = options;
+        begun = now();
+        repository = catalog.repository() != 0 ? catalog.repository() : new SplittableRandom().nextLong() | 1;
+        same = catalog.all().stream()
+                .filter(each -> each.backup().source().equals(source.name))
+                .sorted(Comparator.comparing(Manifest::number).reversed())
+                .toList();
+        kind = previous().isEmpty() ? BackupKind.FULL : options.kind();
+        long last = BackupNumbers.last(storage.folder());
+        boolean continues =
+                !same.isEmpty() && !same.get(0).isFinished() && same.get(0).number() == last;
+        number = continues ? last : last + 1;
+        packs = storage.writer(this::afterPack);
+        list = new EntryWriter(packs);
+        writer = new BackupWriter(
+                packs,
+                list,
+                options,
+                previous().map(each -> each.backup().bytes()).orElse(0L));
+    }
+
+    private Optional<Manifest> previous() {
+        return same.stream().filter(Manifest::isFinished).findFirst();
+    }
+
+    Backup run(BackupRepository.Work work) throws IOException {
+        try (PieceReader reader = storage.reader();
+                packs) {
+            reader.onRead(writer::verified);
+            BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
+            if (!source.isSavepoint) {
+                reportDamage(reader, verification);
+            }
+            List<Manifest> bases = new ArrayList<>();
+            for (Manifest each : bases()) {
+                if (verification.areWhole(each.list())) {
+                    bases.add(each);
+                }
+            }
+            long position = work.run(new KnownFiles(bases, reader, storage.keys()), writer);
+            isEnding = true;
+            packs.flush();
+            return finish(manifest(true, position));
+        }
+    }
+
+    /** Damaged chunks leave the index here, so this backup stores them again. Stores are read back as a whole later. */
+    private void reportDamage(PieceReader reader, BackupVerification verification) throws IOException {
+        catalog.damaged()
+                .forEach((lost, text) -> writer.problem(
+                        text + ". No space is freed until you delete backup " + lost + " with reknit forget."));
+        Manifest previous = previous().orElse(null);
+        if (previous != null
+                && !(verification.areWhole(previous.list())
+                        && verification.areWhole(sample(previous.pieces(reader), reader)))) {
+            writer.storedAgain();
+        }
+    }
+
+    private List<PieceId> sample(Set<PieceId> pieces, PieceReader reader) {
+        long total = pieces.stream().mapToLong(reader::length).sum();
+        long slices = kind == BackupKind.FULL ? 1 : total / SCRUB_BYTES + 1;
+        long slice = new SplittableRandom(number).nextLong(slices);
+        List<PieceId> sample = new ArrayList<>();
+        long at = 0;
+        for (PieceId each : pieces) {
+            if (slices == 1 || at / SCRUB_BYTES == slice || reader.length(each) == 0) {
+                sample.add(each);
+            }
+            at += reader.length(each);
+        }
+        return sample;
+    }
+
+    /** Returns the backups that files are compared with: an interrupted one of the same kind, and the one before. */
+    private List<Manifest> bases() {
+        Stream<Manifest> interrupted = same.stream()
+                .limit(1)
+                .filter(each -> !each.isFinished() && each.backup().kind() == kind);
+        Stream<Manifest> finished = same.stream()
+                .filter(Manifest::isFinished)
+                .filter(each -> kind == BackupKind.INCREMENTAL || each.backup().kind() == BackupKind.FULL)
+                .limit(kind == BackupKind.FULL ? 0 : 1);
+        return Stream.concat(interrupted, finished).toList();
+    }
+
+    private void afterPack() throws IOException {
+        if (++unsaved >= PACKS && !isEnding) {
+            unsaved = 0;
+            catalog.save(manifest(false, 0));
+        }
+    }
+
+    private Backup finish(Manifest done) throws IOException {
+        if (!source.isSavepoint) {
+            SuddenLoss.check(catalog, done, options.problems());
+        }
+        catalog.save(done);
+        BackupNumbers.finish(storage.folder(), number);
+        for (Manifest each : same) {
+            if (!each.isFinished() && each.number() != number) {
+                storage.folder().delete(BackupFile.BACKUP.name(each.number()));
+            }
+        }
+        return done.backup();
+    }
+
+    private Manifest manifest(boolean isFinished, long position) throws IOException {
+        Backup backup = new Backup(
+                number,
+                options.name(),
+                source.name,
+                source.isStore,
+                kind,
+                begun,
+                now(),
+                position,
+                writer.files(),
+                writer.bytes(),
+                writer.read(),
+                packs.stored(),
+                writer.excluded(),
+                writer.missed());
+        PieceIndex index = storage.index();
+        return new Manifest(
+                backup,
+                writer.origin(repository, source.id, host, index.lastPack()),
+                isFinished,
+                list.pieces(),
+                list.rest(),
+                index.key());
+    }
+
+    private Instant now() {
+        return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+    }
+}

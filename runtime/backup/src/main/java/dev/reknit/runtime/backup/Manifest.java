@@ -1,0 +1,98 @@
+package dev.reknit.runtime.backup;
+
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A backup with its list of files.
+ *
+ * @param isFinished whether the list has all files; the next backup continues an unfinished one
+ * @param list the chunks of the list of files
+ * @param rest the end of that list, which is in no chunk
+ * @param key the id of the key that encrypts it and its chunks; empty for none
+ */
+record Manifest(Backup backup, Origin origin, boolean isFinished, List<PieceId> list, byte[] rest, String key) {
+    private static final int FORMAT = 3;
+
+    long number() {
+        return backup.number();
+    }
+
+    Manifest named(String name) {
+        return new Manifest(backup.named(name), origin, isFinished, list, rest, key);
+    }
+
+    Manifest under(String otherKey) {
+        return new Manifest(backup, origin, isFinished, list, rest, otherKey);
+    }
+
+    Iterable<Entry> entries(PieceReader reader) {
+        return () -> new EntryReader(list, rest, reader);
+    }
+
+    /** Returns all chunks that a restore needs, in the order of the files. */
+    Set<PieceId> pieces(PieceReader reader) {
+        Set<PieceId> pieces = new LinkedHashSet<>(list);
+        entries(reader).forEach(entry -> pieces.addAll(entry.pieces()));
+        return pieces;
+    }
+
+    Stream<StorePart> stores() {
+        return origin.stores().stream()
+                .map(each -> new StorePart(
+                        each.path().isEmpty() ? backup : backup.ofStore(each.path(), each.position()), this, each));
+    }
+
+    /** One store of a backup, wherever in the source it lies. */
+    record StorePart(Backup backup, Manifest manifest, Origin.StoreMark mark) {
+        /** Returns its data files by name. */
+        Map<String, Entry> files(PieceReader reader) {
+            Map<String, Entry> files = new TreeMap<>();
+            for (Entry each : manifest.entries(reader)) {
+                String name = FileNames.last(each.path());
+                if (StoreLayout.isData(name) && FileNames.parent(each.path()).equals(mark.path())) {
+                    files.put(name, each);
+                }
+            }
+            return files;
+        }
+    }
+
+    byte[] bytes() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.writeByte(FORMAT);
+        out.writeBoolean(isFinished);
+        backup.write(out);
+        origin.write(out);
+        Entry.write(out, list);
+        out.write(rest);
+        return bytes.toByteArray();
+    }
+
+    static Manifest read(long number, ByteBuffer record, String key) throws IOException {
+        byte[] bytes = new byte[record.remaining()];
+        record.get(bytes);
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        int format = in.readByte();
+        if (format < 1 || format > FORMAT) {
+            throw new IOException("backup " + number + " has format " + format + ", and this version reads up to "
+                    + FORMAT + ": use a newer Reknit");
+        }
+        boolean isFinished = in.readBoolean();
+        Backup backup = Backup.read(number, format, in);
+        Origin origin = format < 3 ? Origin.legacy(backup) : Origin.read(in);
+        return new Manifest(backup, origin, isFinished, Entry.pieces(in), in.readAllBytes(), key);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.reknit.runtime.backup;
+
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The identities behind a backup, and the figures by which a sudden loss is recognized.
+ *
+ * @param repository the random id of the repository; 0 in backups that predate ids
+ * @param id identifies the source; empty in backups that predate ids
+ * @param lastPack the highest pack number so far, which is not reused even if that pack is lost
+ * @param audited false if a store could not be checked for missing files, for lack of its keys
+ * @param otherBytes the size of the files that belong to no store; -1 if such files were not looked at
+ */
+record Origin(
+        long repository,
+        String id,
+        String host,
+        long lastPack,
+        boolean audited,
+        long otherBytes,
+        List<StoreMark> stores) {
+    private static final int ID_DIGITS = 12;
+    private static final Pattern SUFFIX = Pattern.compile("#\\p{XDigit}{" + ID_DIGITS + "}$");
+
+    /** A store in a backup, by its path from the source. */
+    record StoreMark(String path, long id, long position) {}
+
+    static Origin legacy(Backup backup) {
+        return backup.isStore()
+                ? new Origin(0, "", "", 0, true, -1, List.of(new StoreMark("", 0, backup.position())))
+                : new Origin(0, "", "", 0, true, backup.bytes(), List.of());
+    }
+
+    /** Derives the id of a source from its path and from whatever distinguishes sources with that path. */
+    static String id(String path, String owner) {
+        return PieceId.of(ByteBuffer.wrap(FileNames.encode(path + "\0" + owner)))
+                .toString()
+                .substring(0, ID_DIGITS);
+    }
+
+    /** Strips the id from a {@link Backup#source}. */
+    static String path(String source) {
+        return SUFFIX.matcher(source).replaceFirst("");
+    }
+
+    /** Names a folder within a source. */
+    static String below(String source, String path) {
+        String root = path(source);
+        return root
+                + (root.endsWith(File.separator) ? "" : File.separator)
+                + path.replace('/', File.separatorChar)
+                + source.substring(root.length());
+    }
+
+    boolean hasStoreAt(String path) {
+        return stores.stream().anyMatch(each -> each.path.equals(path));
+    }
+
+    /** Returns whether a path is a data or bookkeeping file of one of the stores. */
+    boolean isStoreFile(String path) {
+        return !stores.isEmpty() && StoreLayout.isOwn(FileNames.last(path)) && hasStoreAt(FileNames.parent(path));
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeLong(repository);
+        Entry.write(out, id);
+        Entry.write(out, host);
+        out.writeLong(lastPack);
+        out.writeBoolean(audited);
+        out.writeLong(otherBytes);
+        out.writeInt(stores.size());
+        for (StoreMark each : stores) {
+            Entry.write(out, each.path);
+            out.writeLong(each.id);
+            out.writeLong(each.position);
+        }
+    }
+
+    static Origin read(DataInputStream in) throws IOException {
+        Origin origin = new Origin(
+                in.readLong(),
+                Entry.text(in),
+                Entry.text(in),
+                in.readLong(),
+                in.readBoolean(),
+                in.readLong(),
+                new ArrayList<>());
+        for (int left = in.readInt(); left > 0; left--) {
+            origin.stores.add(new StoreMark(Entry.text(in), in.readLong(), in.readLong()));
+        }
+        return origin;
+    }
+}

@@ -1,0 +1,196 @@
+package dev.reknit.runtime.backup;
+
+import dev.reknit.runtime.store.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Deletes backups and the chunks that only they need, after verifying their successors. */
+final class Pruning {
+    /** The unused share at which retention rewrites a pack: old backups go all the time, and often free little. */
+    private static final double UNUSED_AFTER_KEEP = 0.5;
+
+    /** Whoever deletes a backup by hand wants its space. */
+    static final double UNUSED_AFTER_DELETE = 0.05;
+
+    private final Storage storage;
+    private final Catalog catalog;
+
+    Pruning(Storage storage) throws IOException {
+        this.storage = storage;
+        this.catalog = storage.catalog();
+    }
+
+    /** Returns the backups that the rules do not keep, given some further ones that do not exist yet. */
+    List<Manifest> expired(Retention retention, String source, List<Backup> upcoming) {
+        List<Manifest> same = catalog.of(source);
+        Set<Backup> kept = retention.kept(Stream.concat(same.stream().map(Manifest::backup), upcoming.stream())
+                .toList());
+        if (same.stream().anyMatch(each -> each.origin().otherBytes() < 0)) {
+            // A schedule backs up the store alone, which does not replace a backup of the files beside it.
+            kept.addAll(retention.kept(same.stream()
+                    .filter(each -> each.origin().otherBytes() > 0)
+                    .map(Manifest::backup)
+                    .toList()));
+        }
+        // Clones of one store share its id. If their positions cross, each host keeps its own backups.
+        for (int i = 1; i < same.size(); i++) {
+            String host = same.get(i).origin().host();
+            if (same.get(i).backup().position() < same.get(i - 1).backup().position()
+                    && !host.equals(same.get(i - 1).origin().host())) {
+                kept.addAll(retention.kept(same.stream()
+                        .filter(each -> each.origin().host().equals(host))
+                        .map(Manifest::backup)
+                        .toList()));
+            }
+        }
+        return same.stream().filter(each -> !kept.contains(each.backup())).toList();
+    }
+
+    List<Backup> keep(Retention retention, String source) throws IOException {
+        List<Manifest> expired = expired(retention, source, List.of());
+        if (expired.isEmpty()) {
+            return List.of();
+        }
+        List<Manifest> same = catalog.of(source);
+        Manifest newest = same.get(same.size() - 1);
+        Manifest complete =
+                same.stream().filter(each -> each.backup().missed().isEmpty()).reduce(newest, (one, later) -> later);
+        for (Manifest each : new HashSet<>(List.of(newest, complete))) {
+            verifySuccessor(each, expired);
+        }
+        List<String> damage = delete(expired.stream().map(Manifest::number).toList(), UNUSED_AFTER_KEEP)
+                .damage();
+        if (catalog.damaged().isEmpty() && !damage.isEmpty()) {
+            throw new StoreException("No space was freed in " + storage.folder() + ": " + damage.get(0), null);
+        }
+        return expired.stream().map(Manifest::backup).toList();
+    }
+
+    /** Damage to a chunk that all expired backups share would make them no better, so those chunks are not read. */
+    private void verifySuccessor(Manifest successor, List<Manifest> expired) throws IOException {
+        String refusal = "No backup was deleted in " + storage.folder() + ", because backup " + successor.number();
+        if (!successor.origin().audited()) {
+            throw new StoreException(
+                    refusal
+                            + " has an encrypted store that could not be checked for missing files. Back up with its keys: --key-file FILE or --key-variable NAME.",
+                    null);
+        }
+        try (PieceReader reader = storage.reader(successor.key())) {
+            BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
+            if (verification.areWhole(successor.list())) {
+                Set<PieceId> unread = successor.pieces(reader);
+                Set<PieceId> shared = new HashSet<>(unread);
+                for (Manifest each : expired) {
+                    boolean canShare = each.key().equals(successor.key()) && verification.areWhole(each.list());
+                    shared.retainAll(canShare ? each.pieces(reader) : Set.of());
+                }
+                unread.removeIf(each -> shared.contains(each) && reader.length(each) > 0);
+                if (verification.areWhole(unread)) {
+                    return;
+                }
+            }
+        }
+        throw new StoreException(refusal + " is damaged. Make a full backup: reknit backup --kind full.", null);
+    }
+
+    Deletion delete(Collection<Long> numbers, double unused) throws IOException {
+        storage.discardIndex();
+        PieceIndex index = storage.index();
+        storage.recover();
+        SortedSet<Long> gone = new TreeSet<>(numbers);
+        catalog.delete(gone);
+        List<String> damage = new ArrayList<>(catalog.damaged().values());
+        Map<String, Set<PieceId>> needed = needed(index, damage);
+        long freed = 0;
+        // The chunks of a damaged backup are unknown, so none is freed.
+        if (damage.isEmpty()) {
+            for (Map.Entry<String, Set<PieceId>> each : needed.entrySet()) {
+                freed += storage.collector(each.getKey()).run(each.getValue(), unused);
+            }
+        }
+        storage.discardIndex();
+        return new Deletion(List.copyOf(gone), Math.max(0, freed), List.copyOf(damage));
+    }
+
+    /** Returns the needed chunks for each key whose packs may be collected. */
+    private Map<String, Set<PieceId>> needed(PieceIndex index, List<String> damage) throws IOException {
+        Map<String, Set<PieceId>> needed = new TreeMap<>();
+        index.keys().forEach(each -> needed.put(each, new HashSet<>()));
+        for (Manifest each : catalog.all()) {
+            try (PieceReader reader = storage.reader(each.key())) {
+                for (PieceId piece : each.pieces(reader)) {
+                    boolean isOwn = reader.index().has(piece);
+                    needed.forEach((key, pieces) -> {
+                        if (!isOwn || key.equals(each.key())) {
+                            pieces.add(piece);
+                        }
+                    });
+                }
+            } catch (StoreException e) {
+                damage.add("the list of files of backup " + each.number() + " cannot be read. " + e.getMessage());
+            }
+        }
+        needed.entrySet()
+                .removeIf(each -> index.lackingKeys().containsKey(each.getKey())
+                        && !each.getValue().isEmpty());
+        for (Catalog.Locked each : catalog.locked()) {
+            needed.remove(each.key());
+            if (each.mayMixKeys()) {
+                damage.add("a backup needs key '" + each.key() + "', which was not given");
+            }
+        }
+        return needed;
+    }
+
+    /** Copies all backups to the current key, and then deletes the packs under other keys. */
+    List<Backup> reencrypt() throws IOException {
+        String key = storage.index().key();
+        if (key.isEmpty() || !catalog.unreadable().isEmpty()) {
+            throw new IOException(
+                    key.isEmpty()
+                            ? "no keys were given"
+                            : catalog.unreadable().values().iterator().next());
+        }
+        storage.recover();
+        List<Backup> changed = new ArrayList<>();
+        for (Manifest each : catalog.all()) {
+            if (copyToCurrentKey(each) || !each.key().equals(key)) {
+                catalog.save(each.under(key));
+                changed.add(each.backup());
+            }
+        }
+        delete(List.of(), UNUSED_AFTER_DELETE);
+        return changed;
+    }
+
+    private boolean copyToCurrentKey(Manifest manifest) throws IOException {
+        try (PieceReader from = storage.reader(manifest.key());
+                PieceReader back = storage.reader();
+                PackWriter to = storage.writer(() -> {})) {
+            Set<PieceId> pieces = manifest.pieces(from);
+            BackupVerification verification = new BackupVerification(back, new ArrayList<>());
+            if (!manifest.key().equals(back.index().key())) {
+                verification.areWhole(pieces.stream().filter(back.index()::has).toList()); // Drops damaged copies.
+            }
+            pieces.removeIf(back.index()::has);
+            for (PieceId each : pieces) {
+                to.add(from.bytes(each), from.packing(from.checkIsThere(each).pack()), id -> {});
+            }
+            to.flush();
+            for (PieceId each : pieces) {
+                ByteBuffer unused = back.read(each);
+            }
+            return !pieces.isEmpty();
+        }
+    }
+}

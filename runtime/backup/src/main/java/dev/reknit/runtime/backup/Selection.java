@@ -1,0 +1,116 @@
+package dev.reknit.runtime.backup;
+
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * The part of a backup that a restore covers, and its place.
+ *
+ * @param wanted a path from the source; empty for everything
+ * @param besideStore whether the source is a store that is restored separately, so that only its other files count
+ * @param others further files that stay although the backup lacks them
+ */
+record Selection(Manifest manifest, String wanted, Path target, boolean besideStore, Predicate<Path> others) {
+    /** Creates a selection that also spares the files that the backup excluded or could not read. */
+    static Selection of(Manifest manifest, String wanted, Path target, boolean besideStore, Predicate<Path> spared) {
+        Predicate<String> unknown = manifest.backup().unknown();
+        return new Selection(
+                manifest,
+                wanted,
+                target,
+                besideStore,
+                spared.or(each ->
+                        !each.equals(target) && unknown.test(FileNames.join(wanted, FileNames.between(target, each)))));
+    }
+
+    boolean includes(Entry entry) throws IOException {
+        String path = entry.path();
+        return FileNames.isWithin(path, wanted)
+                && !(besideStore && StoreLayout.isOwn(path))
+                && !(path.endsWith(StoreLayout.LOST_AND_FOUND)
+                        && Files.isDirectory(place(path))
+                        && !Files.isReadable(place(path)));
+    }
+
+    boolean spares(Path file) {
+        return others.test(file) || (file.endsWith(StoreLayout.LOST_AND_FOUND) && Files.isDirectory(file));
+    }
+
+    boolean isStoreFile(String path) {
+        return manifest.origin().isStoreFile(path);
+    }
+
+    boolean restoresStoreAt(String path) {
+        return !(besideStore && path.isEmpty());
+    }
+
+    Path place(String path) throws IOException {
+        Path place = path.equals(wanted)
+                ? target
+                : target.resolve(FileNames.path(wanted.isEmpty() ? path : path.substring(wanted.length() + 1)))
+                        .normalize();
+        if (!place.startsWith(target)) {
+            throw new IOException("it has a path that leads out of its folder: " + path);
+        }
+        return place;
+    }
+
+    /** Reports each file that a restore would create, replace or delete. */
+    void preview(PieceReader reader, BiConsumer<String, String> changes) throws IOException {
+        Set<Path> places = new HashSet<>();
+        for (Entry each : manifest.entries(reader)) {
+            if (includes(each)) {
+                Path place = place(each.path());
+                places.add(place);
+                if (!Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
+                    changes.accept("create", FileNames.text(place));
+                } else if (differs(place, each, reader)) {
+                    changes.accept("replace", FileNames.text(place));
+                }
+            }
+        }
+        if (places.isEmpty()) {
+            throw new IOException("there is no " + wanted + " in it");
+        }
+        previewDeletions(target, places, changes);
+    }
+
+    private boolean differs(Path place, Entry entry, PieceReader reader) throws IOException {
+        FileAttributes.Found now = FileAttributes.read(place, "");
+        return now == null
+                || now.entry().kind() != entry.kind()
+                || !now.entry().target().equals(entry.target())
+                || (entry.kind() == Entry.Kind.FILE && !FolderRestore.hasContent(place, entry, reader));
+    }
+
+    private boolean previewDeletions(Path place, Set<Path> restored, BiConsumer<String, String> changes)
+            throws IOException {
+        boolean isDeleted = !restored.contains(place);
+        if (isDeleted && stays(place)) {
+            return false;
+        }
+        if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path each : FolderRestore.children(place)) {
+                isDeleted &= previewDeletions(each, restored, changes);
+            }
+        }
+        if (isDeleted) {
+            changes.accept("delete", FileNames.text(place));
+        }
+        return isDeleted;
+    }
+
+    private boolean stays(Path place) throws IOException {
+        String path = FileNames.join(wanted, FileNames.between(target, place));
+        return isStoreFile(path)
+                ? !StoreLayout.isData(FileNames.last(path)) || !restoresStoreAt(FileNames.parent(path))
+                : spares(place) || FileAttributes.read(place, "") == null;
+    }
+}

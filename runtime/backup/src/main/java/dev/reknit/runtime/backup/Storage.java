@@ -1,0 +1,88 @@
+package dev.reknit.runtime.backup;
+
+import dev.reknit.runtime.store.BackupFile;
+import dev.reknit.runtime.store.BackupFileWriter;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** The folder of a repository with its keys and its cached index. For one thread. */
+final class Storage {
+    private final Folder folder;
+    private final @Nullable KeyProvider keys;
+    private final int packBytes;
+    private @Nullable PieceIndex index;
+    private long lastPack;
+
+    Storage(Folder folder, @Nullable KeyProvider keys, int packBytes) {
+        this.folder = folder;
+        this.keys = keys;
+        this.packBytes = packBytes;
+    }
+
+    Folder folder() {
+        return folder;
+    }
+
+    @Nullable
+    KeyProvider keys() {
+        return keys;
+    }
+
+    Catalog catalog() throws IOException {
+        Catalog catalog = new Catalog(folder, keys);
+        catalog.all()
+                .forEach(each -> lastPack = Math.max(lastPack, each.origin().lastPack()));
+        return catalog;
+    }
+
+    /**
+     * Precedes a change. A killed process may have left half a file, or one whose name is not durable yet, on which
+     * nothing may build.
+     */
+    void recover() throws IOException {
+        BackupFileWriter.discard(folder, BackupFile.PACK);
+        BackupFileWriter.discard(folder, BackupFile.BACKUP);
+        folder.sync();
+    }
+
+    /** Returns the view for the current key. */
+    PieceIndex index() throws IOException {
+        PieceIndex known = index;
+        if (known == null) {
+            known = PieceIndex.of(folder, keys);
+            index = known;
+        }
+        known.skipTo(lastPack);
+        return known;
+    }
+
+    /** Precedes each operation: the current key may have been rotated, and another process may have written. */
+    void refresh() throws IOException {
+        if (index != null) {
+            index = index.under(RepositoryKeys.current(keys));
+            index.refresh(folder, keys);
+        }
+    }
+
+    void discardIndex() {
+        index = null;
+    }
+
+    PieceReader reader() throws IOException {
+        return reader(index().key());
+    }
+
+    PieceReader reader(String key) throws IOException {
+        return new PieceReader(index().under(key), folder, keys);
+    }
+
+    PackWriter writer(PackWriter.Step afterPack) throws IOException {
+        return new PackWriter(index(), folder, keys, packBytes, afterPack);
+    }
+
+    PieceCollector collector(String key) throws IOException {
+        return new PieceCollector(index().under(key), folder, keys, packBytes);
+    }
+}

@@ -1,0 +1,76 @@
+package dev.reknit.runtime.backup;
+
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes that a source has lost data, and names the backup before the loss so that retention keeps it. */
+final class SuddenLoss {
+    static final String NAME = "before-loss";
+
+    private SuddenLoss() {}
+
+    /** Compares a backup that is about to be saved with its predecessors. */
+    static void check(Catalog catalog, Manifest next, Consumer<String> problems) throws IOException {
+        List<Manifest> earlier = predecessors(catalog, next);
+        Set<Manifest> compared = new LinkedHashSet<>();
+        newest(earlier, each -> true).ifPresent(compared::add);
+        newest(earlier, each -> each.backup().missed().isEmpty()).ifPresent(compared::add);
+        if (next.origin().otherBytes() >= 0) {
+            newest(earlier, each -> each.origin().otherBytes() >= 0).ifPresent(compared::add);
+        }
+        for (Manifest each : compared) {
+            String loss = between(each, next);
+            if (loss != null) {
+                if (each.backup().name().isEmpty()) {
+                    catalog.save(each.named(NAME));
+                }
+                problems.accept("Sudden loss in " + next.backup().source() + ": " + loss + ". Backup " + each.number()
+                        + " is kept until you delete it with reknit forget.");
+            }
+        }
+    }
+
+    /** The empty mount point of a store is another source, and still a loss. */
+    private static List<Manifest> predecessors(Catalog catalog, Manifest next) {
+        String path = Origin.path(next.backup().source());
+        return catalog.finished()
+                .filter(each -> each.backup().source().equals(next.backup().source())
+                        || (!next.backup().isStore()
+                                && each.backup().isStore()
+                                && each.origin().host().equals(next.origin().host())
+                                && Origin.path(each.backup().source()).equals(path)))
+                .toList();
+    }
+
+    private static Optional<Manifest> newest(List<Manifest> all, Predicate<Manifest> wanted) {
+        return all.stream().filter(wanted).reduce((one, later) -> later);
+    }
+
+    private static @Nullable String between(Manifest before, Manifest after) {
+        boolean sawFolder = after.origin().otherBytes() >= 0;
+        for (Origin.StoreMark was : before.origin().stores()) {
+            String store = was.path().isEmpty() ? "the store" : "the store in " + was.path();
+            Origin.StoreMark now = after.origin().stores().stream()
+                    .filter(each -> each.path().equals(was.path()))
+                    .findFirst()
+                    .orElse(null);
+            if (now == null ? sawFolder : !was.path().isEmpty() && now.id() != was.id()) {
+                return store + " is gone";
+            }
+            if (now != null && now.position() < was.position() && (was.id() == 0 || was.id() == now.id())) {
+                return store + " went back from position " + was.position() + " to " + now.position();
+            }
+        }
+        long had = before.origin().otherBytes();
+        long has = before.origin().id().isEmpty()
+                ? after.backup().bytes()
+                : after.origin().otherBytes();
+        return sawFolder && 2 * has < had ? "its files shrank from " + had + " to " + has + " bytes" : null;
+    }
+}

@@ -1,0 +1,131 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.internal.Location;
+import dev.reknit.runtime.internal.Locations;
+import dev.reknit.runtime.shipping.SiteRepositories;
+import dev.reknit.runtime.store.BackupFile;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.ReadOnlyFolder;
+import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLockedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of a backup repository: a folder, or the URL of a site.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class BackupTarget {
+    /** The default time to wait for another writer. It covers the expiry of a crashed writer's lock at a site. */
+    public static final Duration LOCK_WAIT = Duration.ofSeconds(60);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Location location;
+    private final @Nullable ClassLoader loader;
+
+    /** Parses an address without connecting, or throws {@link IllegalArgumentException}. */
+    public BackupTarget(String address, @Nullable ClassLoader loader) {
+        this.location = Locations.parse(address);
+        this.loader = loader;
+        if (path() == null) {
+            SiteRepositories.check(location.text(), loader);
+        }
+    }
+
+    /** Returns the folder; null if the repository is remote. */
+    public @Nullable Path path() {
+        return location instanceof Location.Local folder ? folder.path() : null;
+    }
+
+    /** Returns an address that does not depend on the working directory. */
+    public String absolute() {
+        Path path = path();
+        return path == null ? toString() : path.toAbsolutePath().normalize().toString();
+    }
+
+    /**
+     * Opens the files for reading, without a lock. At a standby site, these are the shipped backups.
+     *
+     * @param shipped the name of a shipped repository; empty for the most recent one
+     */
+    public Folder read(String shipped) {
+        Path path = path();
+        try {
+            return path != null
+                            && (!Files.isDirectory(path)
+                                    || SharedFiles.list(path).stream().anyMatch(BackupFile::isStored))
+                    ? new ReadOnlyFolder(path)
+                    : SiteRepositories.read(location.text(), loader, shipped);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the backups in " + this, e);
+        }
+    }
+
+    /**
+     * Locks the repository for writing, and creates it if necessary.
+     *
+     * @param knownId as for {@link BackupRepository#expect}
+     */
+    public BackupRepository write(@Nullable KeyProvider keys, InstantSource clock, Duration wait, String knownId) {
+        Path path = path();
+        BackupRepository backups;
+        try {
+            if (path != null) { // Before anything is created below an empty mount point.
+                BackupRepository.open(new ReadOnlyFolder(path), keys).expect(knownId);
+            }
+            backups = BackupRepository.open(
+                    path == null ? SiteRepositories.write(location.text(), loader, wait) : lock(path, wait),
+                    keys,
+                    clock);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot open the backups in " + this, e);
+        } catch (StoreLockedException e) {
+            throw new StoreException(
+                    "The backups in " + this + " are locked by " + e.holder()
+                            + ". Try again later; commands wait longer with --lock-wait.",
+                    e);
+        }
+        try {
+            backups.expect(knownId);
+            return backups;
+        } catch (RuntimeException e) {
+            backups.close();
+            throw e;
+        }
+    }
+
+    private static Folder lock(Path path, Duration wait) throws IOException {
+        IoThread.call(() -> {
+            SharedFiles.createFolder(path.toAbsolutePath());
+            return true;
+        });
+        for (long began = System.nanoTime(); ; LockSupport.parkNanos(POLL_NANOS)) {
+            try {
+                return DiskFolder.open(path);
+            } catch (StoreLockedException e) {
+                if (System.nanoTime() - began >= wait.toNanos()
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return location.toString();
+    }
+}

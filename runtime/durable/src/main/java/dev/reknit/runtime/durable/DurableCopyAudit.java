@@ -1,0 +1,69 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.ForwardingStore;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreView;
+import dev.reknit.runtime.store.internal.CopyAudit;
+import java.nio.BufferUnderflowException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Audits copies of stores of durable objects, and their backups.
+ *
+ * @hidden Internal; not part of the API.
+ */
+@SuppressWarnings("exports") // Public only to be instantiated by name.
+public final class DurableCopyAudit implements CopyAudit {
+    /** Called by the runtime. */
+    public DurableCopyAudit() {}
+
+    @Override
+    public List<Flaw> missingFiles(Folder store, @Nullable KeyProvider keys) {
+        LostObjects.Findings found;
+        try {
+            found = LostObjects.findings(new HeadsOnly(StoreView.of(store, keys)));
+        } catch (BufferUnderflowException
+                | IndexOutOfBoundsException
+                | NegativeArraySizeException
+                | IllegalArgumentException e) {
+            return List.of(); // The application writes records of its own through the store SPI.
+        }
+        // If the number of a lost checkpoint was reused, only its object shows the loss.
+        return found.missing().isEmpty() && !found.lost().isEmpty()
+                ? List.of(Flaw.damaged(
+                        Snapshot.file(0), 0, "no checkpoint is left of " + StoreRestore.some(found.lost())))
+                : found.missing();
+    }
+
+    @Override
+    public Repository repository(Folder repository, Folder store, @Nullable KeyProvider keys) {
+        BackupRepository backups = BackupRepository.open(repository, keys);
+        Map<Long, String> broken = backups.broken();
+        Instant newest = StoreBackups.of(backups, backups.sourceOf(store)).stream()
+                .filter(each -> !each.hasDamagedStore() && !broken.containsKey(each.number()))
+                .map(Backup::ended)
+                .reduce((one, later) -> later)
+                .orElse(null);
+        return new Repository(List.copyOf(broken.values()), newest);
+    }
+
+    /** The caller verifies the checksums, so checkpoints need not be read again. */
+    private static final class HeadsOnly extends ForwardingStore {
+        HeadsOnly(Store store) {
+            super(store);
+        }
+
+        @Override
+        public void readSnapshot(Snapshot snapshot, RecordReader reader) {}
+    }
+}

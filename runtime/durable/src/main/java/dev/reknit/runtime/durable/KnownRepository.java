@@ -1,0 +1,59 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.SharedFiles;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.SmallFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Remembers the repository that a store's backups go to, so that its absence is noticed after a restart too. */
+final class KnownRepository {
+    private final Folder store;
+    private final String prefix;
+
+    /** The file to use instead of one in the store, whose folder is deleted after each backup. */
+    private final @Nullable Path beside;
+
+    KnownRepository(Folder store, boolean isTemporary, BackupTarget target) {
+        this.store = store;
+        this.prefix = target.absolute() + "\n";
+        this.beside = isTemporary && store instanceof DiskFolder disk
+                ? disk.path()
+                        .resolveSibling(
+                                StoreLayout.REPOSITORY + "-" + disk.path().getFileName())
+                : null;
+    }
+
+    /** Returns the id; empty if this target was never used. */
+    String id() {
+        try {
+            byte[] bytes = beside == null ? SmallFiles.read(store, StoreLayout.REPOSITORY) : SharedFiles.read(beside);
+            String text = bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
+            return text.startsWith(prefix) ? text.substring(prefix.length()) : "";
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the file " + StoreLayout.REPOSITORY + " of " + store, e);
+        }
+    }
+
+    void remember(String id) {
+        if (id.isEmpty() || id.equals(id())) {
+            return;
+        }
+        byte[] bytes = (prefix + id).getBytes(StandardCharsets.UTF_8);
+        try {
+            if (beside == null) {
+                SmallFiles.replace(store, StoreLayout.REPOSITORY, bytes);
+            } else {
+                Files.write(beside, bytes);
+            }
+        } catch (IOException e) {
+            throw StoreException.on("Cannot write the file " + StoreLayout.REPOSITORY + " of " + store, e);
+        }
+    }
+}

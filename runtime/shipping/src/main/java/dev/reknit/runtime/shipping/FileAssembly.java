@@ -1,0 +1,144 @@
+package dev.reknit.runtime.shipping;
+
+import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.internal.Parallel;
+import dev.reknit.runtime.store.internal.SmallFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes shipped files into a folder. Each object is downloaded once, several at a time, and fsyncs are batched. */
+final class FileAssembly implements AutoCloseable {
+    private static final int ZEROS = 1 << 20;
+    private static final long WINDOW_BYTES = 16 << 20;
+    private static final int BATCH = 128;
+
+    private final Folder folder;
+    private final Set<String> existing;
+    private final Download download;
+    private final Map<String, List<Write>> byObject = new LinkedHashMap<>();
+    private final Map<Target, DataFile> open = new ConcurrentHashMap<>();
+    private final List<Target> complete = new ArrayList<>();
+
+    private record Write(Target target, long position, Extent extent) {}
+
+    private final class Target {
+        final String name;
+        final String written;
+        final ShippedFile wanted;
+        final boolean needsPadding;
+        int missing;
+
+        Target(String name, ShippedFile wanted, @Nullable ShippedFile before) {
+            this.name = name;
+            this.wanted = wanted;
+            written = existing.contains(name) ? name : name + SmallFiles.UNFINISHED;
+            needsPadding = before == null || before.end() > wanted.end() || before.size() != wanted.size();
+        }
+    }
+
+    FileAssembly(Folder folder, Set<String> existing, Download download) {
+        this.folder = folder;
+        this.existing = existing;
+        this.download = download;
+    }
+
+    /** Finds the extents that a file lacks, given the state that it is known to have, if any. */
+    void plan(String name, ShippedFile wanted, @Nullable ShippedFile before) throws IOException {
+        Target target = new Target(name, wanted, before);
+        Set<Extent> had = before == null ? Set.of() : Set.copyOf(before.extents());
+        try (DataFile file = existing.contains(target.written) ? folder.open(target.written) : null) {
+            long at = 0;
+            for (Extent each : wanted.extents()) {
+                if (file == null || (!had.contains(each) && !each.isIn(file, at))) {
+                    byObject.computeIfAbsent(each.object(), any -> new ArrayList<>())
+                            .add(new Write(target, at, each));
+                    target.missing++;
+                }
+                at += each.length();
+            }
+        }
+        completeIfWritten(target);
+    }
+
+    void run() throws IOException {
+        Iterator<List<Write>> objects = byObject.values().iterator();
+        while (objects.hasNext()) {
+            List<Write> window = new ArrayList<>();
+            for (long bytes = 0; bytes < WINDOW_BYTES && objects.hasNext(); ) {
+                window.addAll(objects.next());
+                bytes += window.get(window.size() - 1).extent.objectBytes();
+            }
+            Parallel.map(
+                    window.stream().map(each -> each.extent.object()).distinct().toList(),
+                    Parallel.TRANSFERS,
+                    download::object);
+            for (Write each : window) {
+                ByteBuffer bytes = ByteBuffer.wrap(download.fetch(each.extent));
+                file(each.target).write(each.position, bytes);
+                each.target.missing--;
+                completeIfWritten(each.target);
+            }
+        }
+        publish();
+    }
+
+    private DataFile file(Target target) throws IOException {
+        DataFile file = open.get(target);
+        if (file == null) {
+            file = existing.contains(target.written) ? folder.open(target.written) : folder.create(target.written);
+            open.put(target, file);
+        }
+        return file;
+    }
+
+    private void completeIfWritten(Target target) throws IOException {
+        if (target.missing > 0) {
+            return;
+        }
+        DataFile file = file(target);
+        if (target.needsPadding) {
+            long size = target.wanted.size();
+            for (long at = target.wanted.end(); at < size; at += ZEROS) {
+                file.write(at, ByteBuffer.allocate((int) Math.min(ZEROS, size - at)));
+            }
+            file.truncate(size);
+        }
+        complete.add(target);
+        if (complete.size() >= BATCH) {
+            publish();
+        }
+    }
+
+    private void publish() throws IOException {
+        Parallel.map(complete, folder instanceof DiskFolder ? Parallel.FSYNCS : 1, each -> {
+            try (DataFile file = Objects.requireNonNull(open.remove(each))) {
+                file.force();
+            }
+            return true;
+        });
+        for (Target each : complete) {
+            if (!each.written.equals(each.name)) {
+                folder.rename(each.written, each.name);
+            }
+        }
+        complete.clear();
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (DataFile each : open.values()) {
+            each.close();
+        }
+    }
+}

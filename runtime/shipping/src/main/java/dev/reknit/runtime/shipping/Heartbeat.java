@@ -1,0 +1,102 @@
+package dev.reknit.runtime.shipping;
+
+import dev.reknit.runtime.store.Checksummed;
+import dev.reknit.runtime.time.Clock;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The object {@code alive-TOKEN}, which the holder of a term keeps rewriting. It shows that the holder is alive, repeats
+ * the term in case that object expires, and reveals the loss of the newest shipments.
+ *
+ * @param place identifies the holder's folder, as opposed to a copy of it
+ * @param sentMillis by the holder's clock
+ * @param position the site has the log at least up to here
+ * @param asOfMillis nothing after that position was acknowledged before this time
+ * @param isLast whether the holder has shut down cleanly
+ */
+record Heartbeat(
+        Terms.Term term,
+        String place,
+        long sentMillis,
+        Duration interval,
+        long position,
+        long asOfMillis,
+        boolean isLast) {
+    static final String PREFIX = "alive-";
+
+    /** The interval of holders without this object, which send empty tails instead. */
+    static final Duration OF_TAILS = Duration.ofSeconds(10);
+
+    private static final Duration LATENESS = Duration.ofSeconds(5);
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    void send(Site site) throws IOException {
+        site.replace(PREFIX + term.token(), Checksummed.write(out -> {
+            term.write(out);
+            out.writeUTF(place);
+            out.writeLong(sentMillis);
+            out.writeLong(interval.toMillis());
+            out.writeLong(position);
+            out.writeLong(asOfMillis);
+            out.writeBoolean(isLast);
+        }));
+    }
+
+    /** Returns null if it is missing or damaged. */
+    static @Nullable Heartbeat read(Site site, long token) throws IOException {
+        byte[] bytes = site.read(PREFIX + token);
+        if (bytes == null) {
+            return null;
+        }
+        try {
+            DataInputStream in = Checksummed.read(bytes, PREFIX + token);
+            return new Heartbeat(
+                    Terms.Term.read(token, in),
+                    in.readUTF(),
+                    in.readLong(),
+                    Duration.ofMillis(in.readLong()),
+                    in.readLong(),
+                    in.readLong(),
+                    in.readBoolean());
+        } catch (IOException damaged) {
+            return null;
+        }
+    }
+
+    /** Watches the site until the holder of a term shows a sign of life, or has clearly missed a heartbeat. */
+    static boolean isAlive(Site site, long token, Clock clock, ShippingListener listener) throws IOException {
+        Heartbeat first = read(site, token);
+        Duration interval = first == null ? ShippingSettings.defaultHeartbeat(site) : first.interval;
+        Duration silence = Collections.max(List.of(interval, first == null ? OF_TAILS : interval))
+                .multipliedBy(3)
+                .dividedBy(2)
+                .plus(LATENESS);
+        if (first != null
+                && (first.isLast
+                        || clock.instant().toEpochMilli() - first.sentMillis
+                                > silence.plus(CLOCK_SKEW).toMillis())) {
+            return false;
+        }
+        Set<String> objects = first == null ? Set.copyOf(site.list()) : Set.of();
+        for (long began = clock.nanoTime(); clock.nanoTime() - began < silence.toNanos(); ) {
+            listener.progress();
+            RetryingSite.pause(clock, POLL_NANOS);
+            Heartbeat now = read(site, token);
+            if (now != null && !now.equals(first)) {
+                return !now.isLast;
+            }
+            if (first == null && !objects.containsAll(site.list())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,114 @@
+package dev.reknit.runtime.shipping;
+
+import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.ReadFolder;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFiles;
+import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.runtime.store.internal.CopyAudit;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the loss of a local file from reaching the site. While a store is open, only its own deletions are shipped. When
+ * it has been closed, a file may be gone for either reason, so the first shipment is audited: a file that the store
+ * still needs stays at the site, and if the site lacks it too, nothing is shipped.
+ */
+final class LossGuard {
+    private final Folder folder;
+    private final Upload upload;
+    private final @Nullable KeyProvider keys;
+    private boolean isComplete;
+
+    LossGuard(Folder folder, Upload upload, @Nullable KeyProvider keys) {
+        this.folder = folder;
+        this.upload = upload;
+        this.keys = keys;
+    }
+
+    /**
+     * Adds the lost files to the local ones, which begin with the oldest segment.
+     *
+     * @throws StoreCorruptException if the result would not restore
+     */
+    List<StoreFiles.Part> complete(List<StoreFiles.Part> local, PinnedStore.Pin pin) throws IOException {
+        if (isComplete) {
+            return local;
+        }
+        Map<String, StoreFiles.Part> parts = new TreeMap<>();
+        local.forEach(each -> parts.put(each.name(), each));
+        if (pin.erasures() == 0) {
+            lostSegments(local.get(0).name())
+                    .forEach(each -> parts.put(each, upload.substitute(each, "the file is missing")));
+        }
+        Folder view = new View(
+                parts.keySet(), pin.position() < pin.first() ? folder : StoreFiles.until(folder, pin.position()));
+        for (List<Flaw> missing = audit(view); !missing.isEmpty(); missing = audit(view)) {
+            for (Flaw each : missing) {
+                if (parts.containsKey(each.file()) || !upload.names().contains(each.file())) {
+                    throw new StoreCorruptException(folder.toString(), each);
+                }
+                parts.put(each.file(), upload.substitute(each.file(), each.text()));
+            }
+        }
+        isComplete = parts.size() == local.size();
+        return List.copyOf(parts.values());
+    }
+
+    /** The store prunes a segment only after the site has dropped it. */
+    private List<String> lostSegments(String oldest) throws IOException {
+        Predicate<String> isEarlier = each -> StoreLayout.isSegment(each) && each.compareTo(oldest) < 0;
+        boolean adjoins =
+                upload.names().contains(oldest) && folder.list().stream().noneMatch(isEarlier);
+        return adjoins ? upload.names().stream().filter(isEarlier).toList() : List.of();
+    }
+
+    private List<Flaw> audit(Folder view) {
+        try {
+            return CopyAudit.all().stream()
+                    .flatMap(each -> each.missingFiles(view, keys).stream())
+                    .toList();
+        } catch (StoreException e) {
+            if (e instanceof StoreCorruptException || e.getCause() != null) {
+                throw e;
+            }
+            return List.of(); // The application has bound a store with keys of its own. The grace period remains.
+        }
+    }
+
+    /** The store as the site will have it. */
+    private final class View extends ReadFolder {
+        private final Set<String> names;
+        private final Folder local;
+
+        View(Set<String> names, Folder local) {
+            this.names = names;
+            this.local = local;
+        }
+
+        @Override
+        public List<String> list() {
+            return new ArrayList<>(names);
+        }
+
+        @Override
+        public DataFile open(String name) throws IOException {
+            return upload.open(name, local);
+        }
+
+        @Override
+        public String toString() {
+            return folder.toString();
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package dev.reknit.runtime.shipping;
+
+import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.time.Clock;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Retries the failed requests of a site with exponential backoff, for work that has no next round. */
+final class RetryingSite implements Site {
+    private static final int ATTEMPTS = 7;
+
+    /** Before the first answer, wrong credentials are likelier than an outage, and servers ban repeated logins. */
+    private static final int FIRST_ATTEMPTS = 2;
+
+    private static final long FIRST_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Site site;
+    private final Clock clock;
+    private volatile boolean hasAnswered;
+
+    RetryingSite(Site site, Clock clock) {
+        this.site = site;
+        this.clock = clock;
+    }
+
+    private <T> T retry(IoThread.Task<T> request) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                T answer = IoThread.call(request);
+                hasAnswered = true;
+                return answer;
+            } catch (IOException e) {
+                if (attempt >= (hasAnswered ? ATTEMPTS : FIRST_ATTEMPTS)) {
+                    hasAnswered = false; // Cleaning up after the failure need not wait as long again.
+                    throw e;
+                }
+                pause(clock, FIRST_DELAY_NANOS << (attempt - 1));
+            }
+        }
+    }
+
+    private void run(Worker.Job request) throws IOException {
+        retry(() -> {
+            request.run();
+            return true;
+        });
+    }
+
+    static void pause(Clock clock, long nanos) throws InterruptedIOException {
+        try {
+            clock.sleep(nanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the site");
+        }
+    }
+
+    @Override
+    public void prepare() throws IOException {
+        run(site::prepare);
+    }
+
+    /** A retry may find the object of an attempt whose answer was lost; {@link Terms#create} recognizes that. */
+    @Override
+    public boolean create(String name, byte[] bytes) throws IOException {
+        return retry(() -> site.create(name, bytes));
+    }
+
+    @Override
+    public void replace(String name, byte[] bytes) throws IOException {
+        run(() -> site.replace(name, bytes));
+    }
+
+    @Override
+    public byte @Nullable [] read(String name) throws IOException {
+        return retry(() -> Optional.ofNullable(site.read(name))).orElse(null);
+    }
+
+    @Override
+    public byte @Nullable [] readRange(String name, long offset, int length) throws IOException {
+        return retry(() -> Optional.ofNullable(site.readRange(name, offset, length)))
+                .orElse(null);
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        return retry(site::list);
+    }
+
+    @Override
+    public Map<String, Long> sizes() throws IOException {
+        return retry(site::sizes);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        run(() -> site.delete(name));
+    }
+
+    @Override
+    public void close() {
+        site.close();
+    }
+
+    @Override
+    public String toString() {
+        return site.toString();
+    }
+}

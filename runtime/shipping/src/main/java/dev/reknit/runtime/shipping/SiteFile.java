@@ -1,0 +1,97 @@
+package dev.reknit.runtime.shipping;
+
+import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.ReadFile;
+import dev.reknit.runtime.store.internal.Parallel;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.concurrent.FutureTask;
+
+/**
+ * Reads an object of a site by ranges. A header and one record are fetched exactly. Further reads go through cached
+ * blocks, and the following blocks are fetched in parallel once the access is sequential.
+ */
+final class SiteFile extends ReadFile {
+    private static final int BLOCK = 1 << 20;
+    private static final int SMALL = 64 << 10;
+    private static final int EXACT_READS = 2;
+
+    private final Site site;
+    private final String name;
+    private final long size;
+    private final ObjectCache<Range, FutureTask<byte[]>> cache;
+    private int reads;
+    private long lastBlock = -BLOCK;
+
+    record Range(String object, long offset, int length) {}
+
+    SiteFile(Site site, String name, long size, ObjectCache<Range, FutureTask<byte[]>> cache) {
+        this.site = site;
+        this.name = name;
+        this.size = size;
+        this.cache = cache;
+    }
+
+    @Override
+    public synchronized int read(long position, ByteBuffer into) throws IOException {
+        long end = Math.min(size, position + into.remaining());
+        boolean isExact = size > SMALL && reads++ < EXACT_READS;
+        long at = position;
+        while (at < end) {
+            Range range = isExact ? new Range(name, at, (int) (end - at)) : blockAt(at);
+            byte[] bytes = await(range);
+            int length = (int) (Math.min(end, range.offset + bytes.length) - at);
+            if (length <= 0) {
+                break;
+            }
+            into.put(bytes, (int) (at - range.offset), length);
+            at += length;
+        }
+        return (int) (at - position);
+    }
+
+    private Range blockAt(long position) {
+        long start = position - position % BLOCK;
+        if (start == lastBlock + BLOCK) {
+            for (long at = start; at < Math.min(size, start + (long) Parallel.TRANSFERS * BLOCK); at += BLOCK) {
+                var unused = fetch(block(at));
+            }
+        }
+        lastBlock = start;
+        return block(start);
+    }
+
+    private Range block(long start) {
+        return new Range(name, start, (int) Math.min(BLOCK, size - start));
+    }
+
+    private byte[] await(Range range) throws IOException {
+        try {
+            return IoThread.await(fetch(range));
+        } catch (IOException e) {
+            cache.clear();
+            throw e;
+        }
+    }
+
+    private FutureTask<byte[]> fetch(Range range) {
+        FutureTask<byte[]> task = cache.get(range);
+        if (task == null) {
+            task = IoThread.begin(() -> {
+                byte[] bytes = site.readRange(name, range.offset, range.length);
+                if (bytes == null) {
+                    throw new NoSuchFileException(name);
+                }
+                return bytes;
+            });
+            cache.put(range, task, range.length);
+        }
+        return task;
+    }
+
+    @Override
+    public long size() {
+        return size;
+    }
+}

@@ -1,0 +1,199 @@
+package dev.reknit.runtime.shipping;
+
+import dev.reknit.runtime.store.internal.Parallel;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks after one cargo at its site: finds lost and damaged objects, and deletes old generations once the current one
+ * has been read back. Of the generations superseded within the grace period it keeps a bounded sample: the previous
+ * one, the last of the previous run, and for each quarter of the period the first, and the first that ended a run. For
+ * one thread.
+ */
+final class Sweeper {
+    private static final int SAMPLES = 4;
+    private static final long SCRUB_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final long SCRUB_BYTES = 16 << 20;
+    private static final int SCRUB_OBJECTS = 30;
+
+    private final Site site;
+    private final long graceMillis;
+    private final ShippingListener listener;
+    private final Map<ObjectName, Summary> summaries = new HashMap<>();
+
+    /** The time at which each object was last read back. */
+    private final Map<String, Long> verified = new ConcurrentHashMap<>();
+
+    private long nextScrub = Long.MIN_VALUE;
+
+    private record Summary(ObjectName name, long millis, boolean followsErasure, Set<String> objects) {
+        static Summary of(Manifest index) {
+            return new Summary(
+                    index.name(),
+                    index.writtenMillis(),
+                    index.followsErasure(),
+                    Set.copyOf(index.objects().keySet()));
+        }
+    }
+
+    Sweeper(Site site, Duration grace, ShippingListener listener) {
+        this.site = site;
+        this.graceMillis = grace.toMillis();
+        this.listener = listener;
+    }
+
+    /**
+     * Sweeps. That is safe at any later time, because no later index uses an object that this one has made obsolete.
+     *
+     * @param current a generation that was {@linkplain Tenure#confirm confirmed}
+     * @return its objects that are missing or damaged; nothing was deleted if there are any
+     */
+    Set<String> sweep(Upload.Generation current, long now) throws IOException {
+        Map<String, List<Extent>> needed = Map.copyOf(current.objects());
+        ObjectName index = current.index().name();
+        List<ObjectName> all = ObjectName.list(site, index.cargo());
+        verified.keySet().retainAll(needed.keySet());
+        Set<String> lost = new TreeSet<>(needed.keySet());
+        all.forEach(each -> lost.remove(each.toString()));
+        List<ObjectName> obsolete = obsolete(all, current.index(), now);
+        Set<String> checked = scrubSample(needed, now);
+        if (!obsolete.isEmpty()) {
+            all.stream()
+                    .filter(each -> each.token() == index.token() && each.number() <= index.number())
+                    .map(ObjectName::toString)
+                    .filter(each -> needed.containsKey(each) && !verified.containsKey(each))
+                    .forEach(checked::add);
+        }
+        Parallel.map(
+                List.copyOf(checked),
+                Parallel.TRANSFERS,
+                each -> verify(each, needed.getOrDefault(each, List.of()), now));
+        checked.stream().filter(each -> !verified.containsKey(each)).forEach(lost::add);
+        if (lost.isEmpty()) {
+            delete(obsolete);
+        } else if (!all.isEmpty()) {
+            listener.siteDamage(lost.iterator().next() + " is damaged or missing");
+        }
+        return lost;
+    }
+
+    private Set<String> scrubSample(Map<String, List<Extent>> needed, long now) {
+        Set<String> sample = new HashSet<>();
+        if (now >= nextScrub) {
+            nextScrub = now + SCRUB_MILLIS;
+            List<String> candidates = new ArrayList<>(needed.keySet());
+            Collections.shuffle(candidates, new Random(now));
+            candidates.sort(Comparator.comparing(each -> verified.getOrDefault(each, Long.MIN_VALUE)));
+            long bytes = 0;
+            for (int i = 0; i < Math.min(candidates.size(), SCRUB_OBJECTS) && bytes < SCRUB_BYTES; i++) {
+                sample.add(candidates.get(i));
+                bytes += Objects.requireNonNull(needed.get(candidates.get(i)))
+                        .get(0)
+                        .objectBytes();
+            }
+        }
+        return sample;
+    }
+
+    private boolean verify(String object, List<Extent> extents, long now) throws IOException {
+        verified.remove(object);
+        byte[] bytes = site.read(object);
+        listener.progress();
+        boolean isIntact = bytes != null && extents.stream().allMatch(each -> each.in(bytes) != null);
+        if (isIntact) {
+            verified.put(object, now);
+        }
+        return isIntact;
+    }
+
+    /** A generation needs the objects that its index names, and all that follow it up to the next index. */
+    private List<ObjectName> obsolete(List<ObjectName> all, Manifest current, long now) throws IOException {
+        List<ObjectName> earlier = all.stream()
+                .filter(each -> ObjectName.ORDER.compare(each, current.name()) < 0)
+                .toList();
+        NavigableSet<ObjectName> indexes = new TreeSet<>(ObjectName.ORDER);
+        earlier.stream().filter(ObjectName::isIndex).forEach(indexes::add);
+        summaries.keySet().retainAll(indexes);
+        List<Summary> generations = new ArrayList<>();
+        for (ObjectName each : indexes) {
+            Summary summary = summary(each);
+            if (summary != null) {
+                generations.add(summary);
+            }
+        }
+        generations.add(Summary.of(current));
+        Set<String> needed = new HashSet<>();
+        for (Summary each : retained(generations, now)) {
+            needed.add(each.name.toString());
+            needed.addAll(each.objects);
+        }
+        return earlier.stream()
+                .filter(each -> !needed.contains(each.toString()) && !isInGeneration(each, indexes.floor(each), needed))
+                .toList();
+    }
+
+    private static boolean isInGeneration(ObjectName object, @Nullable ObjectName index, Set<String> needed) {
+        return index != null && index.token() == object.token() && needed.contains(index.toString());
+    }
+
+    private List<Summary> retained(List<Summary> oldestFirst, long now) {
+        Summary current = oldestFirst.get(oldestFirst.size() - 1);
+        List<Summary> kept = new ArrayList<>();
+        Set<List<Object>> sampled = new HashSet<>();
+        for (int i = 0; i < oldestFirst.size() - 1 && graceMillis > 0; i++) {
+            Summary each = oldestFirst.get(i);
+            Summary next = oldestFirst.get(i + 1);
+            boolean endsRun = each.name.token() != next.name.token();
+            boolean isRecent = next.name.equals(current.name) || (endsRun && next.name.token() == current.name.token());
+            if (next.followsErasure) {
+                kept.clear();
+                sampled.clear();
+            } else if (now - next.millis < graceMillis
+                    && (sampled.add(List.of(each.millis * SAMPLES / graceMillis, endsRun)) || isRecent)) {
+                kept.add(each);
+            }
+        }
+        kept.add(current);
+        return kept;
+    }
+
+    private @Nullable Summary summary(ObjectName index) throws IOException {
+        if (!summaries.containsKey(index)) {
+            try {
+                summaries.put(index, Summary.of(new Download(site, index.cargo()).index(index)));
+            } catch (Download.DamageException useless) {
+                return null;
+            }
+        }
+        return summaries.get(index);
+    }
+
+    /** Indexes go first, so that none is offered without its data; oldest first, so that an erasure is not forgotten. */
+    private void delete(List<ObjectName> obsolete) throws IOException {
+        for (boolean indexes : List.of(true, false)) {
+            Parallel.map(
+                    obsolete.stream().filter(each -> each.isIndex() == indexes).toList(),
+                    indexes ? 1 : Parallel.TRANSFERS,
+                    each -> {
+                        site.delete(each.toString());
+                        listener.progress();
+                        return true;
+                    });
+        }
+    }
+}

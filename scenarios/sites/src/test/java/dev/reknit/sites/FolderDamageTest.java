@@ -1,0 +1,3 @@
+package dev.reknit.sites;
+
+class FolderDamageTest extends DamageContract {}
