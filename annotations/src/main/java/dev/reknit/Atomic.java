@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
 
 /**
- * All that a call changes is kept, or nothing: in memory if the method throws, and in the stores of all durable objects that it
- * changed if the process ends at any moment.
+ * Makes each call a transaction. An exception rolls back its changes in memory, and after a crash the durable objects
+ * have either all or none of them.
  *
  * <pre>{@code
  * @Atomic
@@ -19,16 +19,17 @@ import java.time.temporal.ChronoUnit;
  * }
  * }</pre>
  *
- * <p>When the method returns, the new values of all {@link Checkpointed durable} objects are safe on the disk. Recovery puts them back, and runs
- * no body again. Objects that are not durable take part in memory. A method that is called within and is atomic, too, is part of the same unit.
+ * <p>When the method returns, its changes to {@link Checkpointed durable} objects are committed, unless it has joined a
+ * surrounding database transaction. Recovery restores the values and runs no method body. Other objects take part in
+ * memory, and rows through an {@code AtomicDataSource}. A nested atomic call is part of the outer one.
  *
- * <p>The unit locks the object of the method and the arguments of woven classes when it begins, and others when a {@link Journaled}
- * or {@link Checkpointed} method of theirs is called. It keeps all locks to its end. If units wait for each other in a circle, one gets a {@link
- * CheckpointDeadlockException}; if one waits for longer than {@link #lockTimeout()}, a {@link LockTimeoutException}. Both leave everything as it
- * was, and {@link Retry} may make the call again.
+ * <p>The call locks its own object and its arguments of woven classes at the start, and other objects when it calls
+ * their {@link Journaled} or {@link Checkpointed} methods. It holds all locks until the transaction ends. A deadlock
+ * causes a {@link CheckpointDeadlockException}, and a wait beyond {@link #lockTimeout()} a {@link LockTimeoutException}.
+ * Both roll the call back, so {@link Retry} can retry it.
  *
- * <p>For static methods and instance methods of any woven class. Methods that return a stage or change files are refused, and so are calls within a method that
- * is only {@link Checkpointed} or {@link Journaled}.
+ * <p>For static and instance methods of any woven class. A method that returns a stage or changes files fails the build.
+ * A call from a method that is only {@link Checkpointed} or {@link Journaled} throws a {@link RefusedCallException}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -36,8 +37,8 @@ import java.time.temporal.ChronoUnit;
 public @interface Atomic {
 
     /**
-     * How long the unit waits for the lock of one object, in {@link #lockTimeoutUnit()}; 1 or more. Calls outside of atomic methods wait as long for
-     * an object that the unit holds.
+     * How long the call waits for the lock of one object, in {@link #lockTimeoutUnit()}; 1 or more. Calls outside of atomic methods wait as long for
+     * an object that this call holds.
      */
     @InUnit("lockTimeoutUnit")
     long lockTimeout() default 10;

@@ -3,8 +3,9 @@ package dev.reknit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nobody has answered a {@link Journaled} call on a {@link Replicated} object in time: it was made, will be made, or never will. {@link Retry} does not
- * repeat it, since it may then be made twice. Look at the object to learn what has become of it.
+ * A call got no answer in time, and may or may not take effect. {@link Retry} does not repeat it, since it could then
+ * take effect twice. A {@link Journaled} call on a {@link Replicated} object throws it. For an {@link Atomic} call whose
+ * database did not answer the commit, it is among the causes of the exception.
  */
 public final class OutcomeUnknownException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -17,5 +18,16 @@ public final class OutcomeUnknownException extends FaultToleranceException {
      */
     public OutcomeUnknownException(String message, @Nullable Throwable cause) {
         super("Replicated", message, cause);
+    }
+
+    /**
+     * Creates the exception for another annotation than {@link Replicated}.
+     *
+     * @param policy the simple name of the annotation
+     * @param message the call, and why it got no answer
+     * @param cause the failure of the request, or null
+     */
+    public OutcomeUnknownException(String policy, String message, @Nullable Throwable cause) {
+        super(policy, message, cause);
     }
 }

@@ -10,6 +10,7 @@ import dev.reknit.Journaled;
 import dev.reknit.benchmarks.database.DatabaseBenchmark.Call;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.JakartaTransactions;
+import dev.reknit.jdbc.JdbcStore;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -52,6 +53,7 @@ final class Payments implements AutoCloseable {
     private final DataSource plain;
     private final TransactionManager narayana;
     private final Account account;
+    private final StoredBeside beside;
 
     /** Written before, so that a force has no size to save. */
     private final FileChannel file;
@@ -66,6 +68,18 @@ final class Payments implements AutoCloseable {
         @Journaled
         void deposit(long more) {
             cents += more;
+        }
+    }
+
+    /** An account whose store is in the database. */
+    @Checkpointed(name = "beside", store = "database")
+    static final class StoredBeside {
+        private long cents;
+
+        @Atomic
+        void pay(Runnable row) {
+            row.run();
+            cents++;
         }
     }
 
@@ -86,6 +100,8 @@ final class Payments implements AutoCloseable {
         Stores.of(Environment.system())
                 .bind(STORE, FolderStore.open(folder.resolve(STORE), FolderStoreSettings.DEFAULTS));
         account = new Account();
+        Stores.of(Environment.system()).bind("database", JdbcStore.open(plain, STORE, FolderStoreSettings.DEFAULTS));
+        beside = new StoredBeside();
     }
 
     /** The floor comes first: the two forces that it takes, by hand, with nothing that ties them together. */
@@ -106,6 +122,9 @@ final class Payments implements AutoCloseable {
         all.put(
                 "row and object: @Atomic in Narayana's transaction",
                 by(JakartaTransactions.of(narayana, managed), () -> pay(account, () -> insert(managed, 1))));
+        all.put(
+                "row and object in one database: Spring",
+                bySpring(joined, () -> beside.pay(() -> joinedRows.update(INSERT, 1))));
         all.put("row alone: Spring", bySpring(plain, () -> plainRows.update(INSERT, 0)));
         all.put("row alone: Narayana", by(narayana, () -> insert(enlisting, 0)));
         all.put("rows in two resources: Narayana with XA", by(narayana, () -> {
@@ -177,8 +196,9 @@ final class Payments implements AutoCloseable {
     /** What was measured has to have been done. */
     void check() {
         Long rows = new JdbcTemplate(plain).queryForObject("select sum(cents) from ledger", Long.class);
-        if (rows == null || rows != account.cents) {
-            throw new IllegalStateException("the rows have " + rows + " cents, the object has " + account.cents);
+        if (rows == null || rows != account.cents + beside.cents) {
+            throw new IllegalStateException(
+                    "the rows have " + rows + " cents, the objects have " + (account.cents + beside.cents));
         }
     }
 

@@ -6,32 +6,39 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.StoreException;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has what {@link dev.reknit.Atomic} methods change in a database commit together with the durable objects that they change. All that a program has to do is
- * to use this in place of its data source, and to create it before the first durable object:
+ * Commits the rows that {@link dev.reknit.Atomic} methods change together with the durable objects that they change. Use
+ * it in place of the application's data source, and create it before the first durable object:
  *
  * <pre>{@code
  * DataSource database = AtomicDataSource.of(pool);
  * }</pre>
  *
- * <p>Whoever asks for a connection gets one that takes part: plain JDBC, Spring, or an object-relational mapper. {@code docs/database.md} says how. Safe for
- * use by several threads.
+ * <p>Every connection takes part, whether plain JDBC, Spring or an object-relational mapper asks for it. A
+ * {@link dev.reknit.Locked} method that is called inside one of its transactions holds the lock until that ends.
+ * Supports PostgreSQL, MariaDB, MySQL and H2; see {@code docs/transactions.md}. Thread-safe.
  */
 public final class AtomicDataSource implements DataSource, AutoCloseable {
     private final DataSource target;
-    private final Decisions decisions;
+    private final DecisionTables tables;
+    private final Deciders deciders;
+    private final int commitTimeoutMillis;
+    private final Map<String, Decisions> searched = new ConcurrentHashMap<>();
     private final @Nullable SpringConnections spring = SpringConnections.find();
 
     /** Connections on which a thread has begun a transaction by itself, the latest first. */
@@ -42,35 +49,38 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
 
     private volatile @Nullable Coordinator coordinator;
 
-    private AtomicDataSource(DataSource target, Decisions decisions) {
+    private AtomicDataSource(DataSource target, Environment environment) {
+        JdbcSettings settings =
+                JdbcSettings.of(environment, Thread.currentThread().getContextClassLoader());
         this.target = target;
-        this.decisions = decisions;
+        this.deciders = Deciders.of(environment);
+        this.commitTimeoutMillis = settings.commitTimeoutMillis();
+        this.tables = new DecisionTables(this, settings.createsTables());
     }
 
     /**
-     * Has the transactions of a data source take part.
+     * Wraps a data source, without connecting to it. Returns an {@code AtomicDataSource} as it is.
      *
-     * @param target usually a pool; if Jakarta's manager commits its connections, {@link JakartaTransactions} is needed, too
+     * @param target usually a pool; if Jakarta's manager commits its connections, also use {@link JakartaTransactions}
      */
     public static AtomicDataSource of(DataSource target) {
-        return of(target, new Decisions(target));
-    }
-
-    static AtomicDataSource of(DataSource target, Decisions decisions) {
-        AtomicDataSource created = new AtomicDataSource(target, decisions);
-        Deciders.of(Environment.current()).add(created.new Transactions());
-        LeaseRegistry.of(Environment.current()).watch(created::atEnd);
+        Environment environment = Environment.current();
+        if (target instanceof AtomicDataSource wrapped) {
+            return wrapped.deciders == Deciders.of(environment) ? wrapped : of(wrapped.target);
+        }
+        AtomicDataSource created = new AtomicDataSource(target, environment);
+        created.deciders.add(created.new Transactions());
+        LeaseRegistry.of(environment).watch(created::atEnd);
         return created;
     }
 
     private boolean atEnd(Runnable task) {
         Coordinator manager = coordinator;
-        JoinedConnection latest = begun.get().peek();
-        return (manager != null && manager.atEnd(task)) || (latest != null && latest.atEnd(task));
+        return (manager != null && manager.atEnd(task)) || begun.get().stream().anyMatch(each -> each.atEnd(task));
     }
 
-    /** What the runtime asks. */
-    private final class Transactions implements Decider {
+    /** The runtime's view. */
+    private final class Transactions implements Deciders.Source {
         @Override
         public @Nullable OuterTransaction current() {
             Coordinator manager = coordinator;
@@ -90,25 +100,59 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
                 return latest == null ? null : latest.begunTransaction();
             } catch (SQLException broken) {
                 throw new StoreException(
-                        "An atomic method was not called, since the transaction around it has lost its connection: "
-                                + broken.getMessage() + ". Close that, and begin anew.",
+                        "An atomic method was not called, because it cannot join the surrounding transaction: "
+                                + broken.getMessage() + ". If the connection is broken, close it and begin again.",
                         broken);
             }
         }
 
         @Override
-        public boolean knows(String name) {
-            return decisions.knows(name);
+        public @Nullable Decider find(String name) {
+            Decisions found = searched.get(name);
+            if (found == null) {
+                found = Decisions.search(target, name, commitTimeoutMillis);
+                if (found != null) {
+                    searched.put(name, found);
+                }
+            }
+            return found;
         }
+    }
 
-        @Override
-        public boolean isKept(UUID unit) {
-            return decisions.isKept(unit);
+    /** Asks on another connection whether a unit has committed. */
+    boolean isKept(String database, UUID unit) {
+        return Objects.requireNonNull(deciders.find(database)).isKept(unit);
+    }
+
+    boolean isOneOfSeveral() {
+        return deciders.size() > 1;
+    }
+
+    NetworkDeadline deadline(Connection connection) {
+        return NetworkDeadline.on(connection, commitTimeoutMillis);
+    }
+
+    <T> T bounded(Connection connection, Sql.Work<T> work) throws SQLException {
+        try (NetworkDeadline deadline = deadline(connection)) {
+            return work.run(connection);
         }
+    }
 
-        @Override
-        public void forget(List<UUID> units) {
-            decisions.forget(units);
+    /** Runs work on a second connection, outside of the transaction of this thread. */
+    <T> T outside(Sql.Work<T> work) throws SQLException {
+        Coordinator manager = coordinator;
+        if (manager != null) {
+            return manager.outside(work);
+        }
+        if (HikariOverflow.supports(target)) { // It has no tenants, and this works even if it is exhausted.
+            try (Database database = Decisions.borrow(target, commitTimeoutMillis)) {
+                return database.execute((connection, again) -> work.run(connection));
+            } catch (IOException failure) {
+                throw new SQLException(failure.getMessage(), failure);
+            }
+        }
+        try (Connection connection = target.getConnection()) {
+            return work.run(connection);
         }
     }
 
@@ -124,17 +168,25 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
         return target;
     }
 
-    Decisions decisions() {
-        return decisions;
+    DecisionTables tables() {
+        return tables;
     }
 
     boolean beginsTransactions() {
         return beginsTransactions;
     }
 
-    /** A connection was opened, with auto-commit on or off. */
-    void opened(boolean autoCommit) {
-        beginsTransactions = !autoCommit;
+    /** Inspects a new connection of the pool, and returns its auto-commit mode. Closes it if that fails. */
+    boolean opened(Connection connection) throws SQLException {
+        try {
+            boolean autoCommit = connection.getAutoCommit();
+            beginsTransactions = !autoCommit;
+            tables.prepareIfWanted(connection);
+            return autoCommit;
+        } catch (SQLException broken) {
+            Connections.drop(connection);
+            throw broken;
+        }
     }
 
     /** This thread has begun a transaction. */
@@ -158,7 +210,6 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
     }
 
     private Connection open(JoinedConnection.Opener opener) throws SQLException {
-        decisions.prepare();
         Coordinator manager = coordinator;
         Connection managed = manager == null ? null : manager.connection(opener);
         return managed != null ? managed : JoinedConnection.open(this, opener);
@@ -211,6 +262,6 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
 
     @Override
     public String toString() {
-        return "AtomicDataSource[" + target + "]";
+        return "AtomicDataSource[" + Places.of(target.toString()) + "]";
     }
 }

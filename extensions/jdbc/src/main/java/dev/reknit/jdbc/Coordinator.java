@@ -15,4 +15,7 @@ interface Coordinator extends TransactionWatch {
     /** A connection in the transaction of this thread; null if the manager has none for it. */
     @Nullable
     Connection connection(JoinedConnection.Opener opener) throws SQLException;
+
+    /** Runs work on a connection that is not enlisted in the transaction of this thread. */
+    <T> T outside(Sql.Work<T> work) throws SQLException;
 }

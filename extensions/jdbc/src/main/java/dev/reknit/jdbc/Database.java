@@ -66,7 +66,7 @@ final class Database implements AutoCloseable {
         Server(Connections connections, @Nullable String place, @Nullable ClassLoader loader) {
             this.connections = connections;
             this.place = place;
-            this.mayCreate = Table.mayCreate(environment, loader);
+            this.mayCreate = JdbcSettings.of(environment, loader).createsTables();
         }
     }
 

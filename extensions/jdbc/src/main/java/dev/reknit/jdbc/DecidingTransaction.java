@@ -1,24 +1,33 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.jdbc.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
+import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.StoreException;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction of a database that decides an atomic unit, whoever commits it. While the objects are prepared, it writes a row into itself that says so;
- * {@link Decisions} tells how that is read after a crash. For the thread of the unit.
+ * A database transaction in an atomic unit. While the objects prepare, it inserts a row into the {@link DecisionTable},
+ * so its commit decides the unit.
+ *
+ * <p>A unit may use several databases. The transaction that writes decides, and the others may only read. For the
+ * thread of the unit.
  */
 abstract class DecidingTransaction implements OuterTransaction {
     final AtomicDataSource source;
+    final QueryScopes scopes = new QueryScopes(this);
 
     /** Null until the unit is known. */
     @Nullable
@@ -28,45 +37,76 @@ abstract class DecidingTransaction implements OuterTransaction {
     @Nullable
     PendingUnit pending;
 
-    /** Whether the program has rolled it back within an atomic method, which goes on. */
+    /** Whether the application has rolled it back inside an atomic method that is still running. */
     boolean isRolledBack;
 
-    private long changes;
-    private List<Decisions.Finished> deleted = List.of();
+    long statements;
+    long updates;
+    boolean isExposed;
 
-    /** Why it is not known what became of it. */
-    private @Nullable StoreException unknown;
+    /** The transactions of the unit, one for each data source. They share this list. */
+    private List<DecidingTransaction> group = new ArrayList<>(List.of(this));
 
-    /** @param unit that of the atomic method that it belongs to; null if the program has begun it */
-    DecidingTransaction(AtomicDataSource source, @Nullable AtomicUnit unit) {
+    /** The running atomic calls that can fail without ending the unit, the innermost first. */
+    private final Deque<QueryScopes.Scope> calls = new ArrayDeque<>(2);
+
+    /** Null unless it decides for other participants. */
+    private @Nullable Decision decision;
+
+    private @Nullable CommitUnknownException unknown;
+
+    DecidingTransaction(AtomicDataSource source) {
         this.source = source;
-        this.unit = unit;
     }
+
+    /** Runs statements of Reknit in this transaction, with a deadline. */
+    abstract <T> T onConnection(Sql.Work<T> work) throws SQLException;
+
+    /** Returns false only if it is certain that nothing was written. */
+    abstract boolean mayHaveWritten() throws SQLException;
+
+    /** Commits, or records that the outcome is unknown; throws if the transaction was rolled back instead. */
+    abstract void commit(AtomicUnit of);
+
+    /** Ends it without deciding anything, unless it has ended. Does not throw. */
+    abstract void dismiss(boolean commits);
+
+    // ---- joining a unit
 
     final boolean isOf(AtomicDataSource other) {
         return source == other;
     }
 
-    /** The program is about to execute a statement in it. */
-    final void executing(boolean isRead) throws SQLException {
-        if (isRolledBack) {
-            throw new SQLException("the transaction of " + unit
-                    + " was rolled back, and everything else that the method has done will be"
-                    + " taken back when it ends. Let it end, and call it again");
+    /** Joins a running unit, beside the transactions that it may have in other databases. */
+    final void join(AtomicUnit running) {
+        unit = running;
+        int nested = running.depth() - 1;
+        if (running.outer() instanceof DecidingTransaction first) {
+            group = first.group;
+            group.add(this);
+            nested = first.calls.size();
+        } else {
+            running.decidedBy(this);
         }
-        if (!isRead) {
-            changes++;
+        for (int i = 0; i < nested; i++) {
+            calls.push(scopes.open());
         }
     }
 
-    @Override
-    public final long changes() {
-        return changes;
+    final void leaveGroup() {
+        group.remove(this);
     }
 
-    @Override
-    public final String name() {
-        return source.decisions().name();
+    /** Returns the unit's transaction on a data source; null if it has none. */
+    static @Nullable DecidingTransaction find(@Nullable AtomicUnit unit, AtomicDataSource source) {
+        if (unit != null && unit.outer() instanceof DecidingTransaction first) {
+            for (DecidingTransaction each : first.group) {
+                if (each.isOf(source)) {
+                    return each;
+                }
+            }
+        }
+        return null;
     }
 
     @Override
@@ -75,58 +115,176 @@ abstract class DecidingTransaction implements OuterTransaction {
         unit = to.unit();
     }
 
-    /** Counts what the program has changed in it before the first atomic method. */
-    final void changedBefore(boolean has) {
-        changes += has ? 1 : 0;
+    // ---- statements of the application
+
+    final void on(Step step) throws SQLException {
+        checkNotRolledBack();
+        if (step.isUpdate()) {
+            if (updates == 0) {
+                checkNoOtherWriter(source, step);
+            }
+            updates++;
+            scopes.updated();
+        } else if (step != Step.WAS_QUERY) {
+            scopes.beforeQuery(statements == 0);
+        }
+        isExposed |= step == Step.EXPOSED;
+        statements++;
     }
 
-    /** After a failed statement, PostgreSQL answers a commit by rolling back, and its driver says nothing. Any other statement fails, as that of the row does. */
-    static void checkAlive(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            boolean unused = statement.execute("select 1");
+    final void checkNotRolledBack() throws SQLException {
+        if (isRolledBack) {
+            throw new SQLException("the transaction of " + unit + " was rolled back, and the rest of the call will be"
+                    + " rolled back with it. Let the method end, and call it again");
         }
     }
 
-    /** Writes the row by a connection of this transaction. */
-    final void announce(Connection connection, AtomicUnit of, List<Participant> others) throws SQLException {
-        deleted = source.decisions().write(connection, of, others.size());
+    /** Rejects a write to a data source if the unit has written to another. */
+    final void checkNoOtherWriter(AtomicDataSource writer, Step step) throws SQLException {
+        for (DecidingTransaction each : group) {
+            if (!each.isOf(writer) && each.mayHaveWritten()) {
+                String reason = twoWriters(each.source, writer);
+                if (step != Step.BEFORE_UPDATE) {
+                    Objects.requireNonNull(unit).setRollbackOnly(reason);
+                }
+                throw new SQLException(unit + " cannot run this statement: " + reason);
+            }
+        }
+    }
+
+    private static String twoWriters(AtomicDataSource first, AtomicDataSource second) {
+        return "it has changed another database, " + first + ", and cannot commit atomically with " + second
+                + ". Write to the second database after the transaction, or through an Outbox";
+    }
+
+    @Override
+    public final long changes() {
+        long all = 0;
+        for (DecidingTransaction each : group) {
+            all += each.updates;
+        }
+        return all;
+    }
+
+    @Override
+    public final void enterCall() {
+        for (DecidingTransaction each : group) {
+            each.calls.push(each.scopes.open());
+            try {
+                if (each.isExposed) {
+                    each.scopes.beforeQuery(false);
+                }
+            } catch (SQLException aborted) {
+                each.scopes.updated();
+            }
+        }
+    }
+
+    @Override
+    public final void rollBackQueries() {
+        for (DecidingTransaction each : group) {
+            if (!each.isRolledBack && !each.scopes.rollBack(each.calls.element())) {
+                each.updates++;
+            }
+        }
+    }
+
+    @Override
+    public final void leaveCall() {
+        group.forEach(each -> each.scopes.close(each.calls.pop()));
+    }
+
+    // ---- the commit
+
+    @Override
+    public final OuterTransaction elect(AtomicUnit of) {
+        if (group.stream().anyMatch(each -> each.isRolledBack)) {
+            throw new RolledBackException();
+        }
+        DecidingTransaction writer = null;
+        try {
+            for (DecidingTransaction each : group) {
+                if (group.size() > 1 && each.mayHaveWritten()) {
+                    if (writer != null) {
+                        throw new RefusedCallException(
+                                of + " was rolled back: " + twoWriters(writer.source, each.source));
+                    }
+                    writer = each;
+                }
+            }
+        } catch (SQLException failure) {
+            throw new NotCommittedException(of, failure);
+        }
+        return writer == null ? this : writer;
+    }
+
+    /** Gets ready to decide for the other participants, of which there may be none. */
+    final void beginDeciding(AtomicUnit of, List<Participant> others) throws SQLException {
+        if (others.isEmpty()) {
+            // PostgreSQL answers the commit of an aborted transaction with a silent rollback. A statement fails.
+            onConnection(connection -> Sql.run(connection, "select 1"));
+        } else {
+            decision = new Decision(onConnection(source.tables()::require), of, others);
+        }
+    }
+
+    @Override
+    public final String name() {
+        return decision == null ? Deciders.PREFIX + source : decision.table().name();
+    }
+
+    @Override
+    public final void announce(AtomicUnit of, List<Participant> others) {
+        try {
+            onConnection(Objects.requireNonNull(decision)::write);
+        } catch (SQLException failure) {
+            if (SqlAdvice.isTableMissing(failure)) {
+                source.tables().clear();
+            }
+            throw new NotCommittedException(of, failure);
+        }
     }
 
     @Override
     public final void decide(AtomicUnit of, List<Participant> prepared) {
         String lost = Lease.lost();
         if (lost != null) {
-            throw new StoreException(of + " has not happened, since it has lost its lock: " + lost + ".", null);
+            throw new StoreException(of + " was rolled back, because it has lost its lock: " + lost + ".", null);
         }
-        commit(of, !prepared.isEmpty());
+        commit(of);
+        if (decision != null && unknown == null) {
+            decision.committed();
+        }
+        dismissAll(unknown == null);
     }
 
-    /** As {@link #decide}. */
-    abstract void commit(AtomicUnit of, boolean hasRow);
+    final void dismissAll(boolean commits) {
+        group.forEach(each -> each.dismiss(commits));
+    }
+
+    final boolean hasDecisionRow() {
+        return decision != null;
+    }
 
     /**
-     * An answer to the commit that did not come may have been a yes, so another session asks for the row.
+     * Finds out on another connection how a commit without a clear answer has ended.
      *
-     * @return false if it has committed, or nobody can tell
+     * @return false if it has committed, or the outcome is unknown
      */
-    final boolean hasFailed(AtomicUnit of, boolean hasRow, Exception failure) {
-        String cure = "It has changed rows only: look whether they are there";
-        if (hasRow) {
+    final boolean hasFailed(AtomicUnit of, Exception failure) {
+        String remedy = "It has changed only rows: check whether they exist before you repeat it";
+        if (decision != null) {
             try {
-                return !source.decisions().isKept(of.id());
+                return !source.isKept(name(), of.id());
             } catch (StoreException unreachable) {
-                cure = "The objects refuse calls until the program has started again, and has asked it";
+                failure.addSuppressed(unreachable);
+                remedy = "Its objects reject changes until the database reports the outcome";
             }
         }
-        unknown = new StoreException(
-                "It is not known whether " + of + " has happened: the database did not answer when it was to commit. "
-                        + cure,
+        unknown = new CommitUnknownException(
+                "The outcome of " + of + " is unknown: " + source + " did not answer the commit. " + remedy + ".",
                 failure);
         return false;
-    }
-
-    final boolean isInDoubt() {
-        return unknown != null;
     }
 
     @Override
@@ -138,28 +296,25 @@ abstract class DecidingTransaction implements OuterTransaction {
 
     @Override
     public final void finished(AtomicUnit of, List<Participant> others) {
-        source.decisions().finished(of.id(), others);
+        Objects.requireNonNull(decision).table().finished(decision);
     }
 
     @Override
     public final void takeBack(AtomicUnit of) {
-        source.decisions().putBack(deleted);
-        deleted = List.of();
-        abort();
+        dismissAll(false);
+        if (decision != null) {
+            decision.rolledBack();
+        }
     }
 
-    /** Rolls it back, unless it has ended. Does not throw. */
-    abstract void abort();
-
     static RefusedCallException leftOpen(AtomicUnit of) {
-        return new RefusedCallException(
-                of
-                        + " was taken back: it has begun a transaction, and left it open. Commit it, or begin it before the method is called");
+        return new RefusedCallException(of + " was rolled back: it has begun a transaction, and left it open."
+                + " Commit it, or begin it before the method is called");
     }
 
     @Override
     public final void prepare(AtomicUnit of, Participant decides) {
-        throw new RefusedCallException("A transaction of a database decides by itself");
+        throw new RefusedCallException("A database transaction decides, and cannot be prepared");
     }
 
     @Override

@@ -14,20 +14,6 @@ enum Dialect {
 
     H2;
 
-    private static final String DECIDE = " (id, kept, stores, method, written) values (?, true, ?, ?, ?)";
-
-    /** Others wait for the end of the transaction to learn what became of it. The limit comes from here on, where only the commit is missing. */
-    private static final String DECIDE_SAFELY = DECIDE
-            + " returning set_config('idle_in_transaction_session_timeout', '10000', true),"
-            + " case when current_setting('synchronous_commit') in ('off', 'local')"
-            + " then set_config('synchronous_commit', 'on', true) end";
-
-    /** A session whose beginning this user may not see counts as old. The minute is for a clock that was set back. */
-    private static final String SESSIONS_ENDED =
-            "not exists (select 1 from pg_stat_activity where datname = current_database()"
-                    + " and usename is not null and pid <> pg_backend_pid()"
-                    + " and coalesce(extract(epoch from backend_start) * 1000, 0) <= written + 60000)";
-
     /** @throws SQLException if the database is not supported */
     static Dialect of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
@@ -96,23 +82,5 @@ enum Dialect {
         if (this != H2 && Sql.number(connection, query) != 0) {
             throw new SQLException("the server is a standby", "25006");
         }
-    }
-
-    String isChanged() {
-        return this == POSTGRESQL ? "txid_current_if_assigned() is not null" : "false";
-    }
-
-    String decide() {
-        return this == POSTGRESQL ? DECIDE_SAFELY : DECIDE;
-    }
-
-    String sessionsEnded() {
-        return this == POSTGRESQL ? SESSIONS_ENDED : "false";
-    }
-
-    String decisionTable() {
-        return this == POSTGRESQL
-                ? "select relnamespace::regnamespace || '.' || relname from pg_class where oid = 'reknit_decision'::regclass"
-                : "select 'reknit_decision'";
     }
 }

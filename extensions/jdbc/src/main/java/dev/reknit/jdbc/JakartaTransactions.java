@@ -3,6 +3,7 @@ package dev.reknit.jdbc;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.StoreException;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
@@ -22,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has durable objects commit with the transactions of Jakarta's {@link TransactionManager}. A program uses this in place of its manager:
+ * Commits durable objects with the transactions of Jakarta's {@link TransactionManager}. Use it in place of the manager:
  *
  * <pre>{@code
  * AtomicDataSource database = AtomicDataSource.of(pool);      // a pool that enlists its connections
@@ -33,10 +34,12 @@ import org.jspecify.annotations.Nullable;
  * transactions.commit();
  * }</pre>
  *
- * <p>An atomic method that is called without a transaction gets one with its first connection. What it begins and commits by itself takes effect when it returns.
+ * <p>An atomic method that is called without a transaction gets one with its first connection.
+ * A commit inside the method takes effect when the method returns.
  *
- * <p>Only the thread that has changed objects can take them back, and a manager tells of a timeout on another one. That is why transactions have to begin and
- * end here; an atomic method in any other transaction of the manager is refused. Safe for use by several threads.
+ * <p>Only the thread that has changed objects can roll them back, but a manager reports a timeout on another thread.
+ * Transactions must therefore begin and end here. An atomic method in any other transaction of the manager throws a
+ * {@link RefusedCallException}. Thread-safe.
  */
 public final class JakartaTransactions implements TransactionManager, UserTransaction {
     private final TransactionManager manager;
@@ -55,9 +58,9 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
     }
 
     /**
-     * Has the transactions of a manager decide.
+     * Wraps a transaction manager.
      *
-     * @param database gets the row that decides; its pool has to enlist connections with the manager, and needs no XA
+     * @param database stores the decisions; its pool has to enlist connections with the manager, and needs no XA
      * @throws IllegalStateException if the data source has a manager already
      */
     public static JakartaTransactions of(TransactionManager manager, AtomicDataSource database) {
@@ -98,14 +101,16 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
             throw new NotSupportedException(
                     unit + " has a " + other.name() + " already, which is not the manager's. Begin this one first");
         }
-        database.decisions().prepare();
+        if (manager.getStatus() == Status.STATUS_NO_TRANSACTION) {
+            database.tables().prepareOnce();
+        }
         manager.begin();
         Transaction transaction = manager.getTransaction();
         AtomicUnit owner = other == null ? unit : null;
-        ManagedTransaction begun = new ManagedTransaction(database, manager, transaction, owner);
+        ManagedTransaction begun = new ManagedTransaction(database, manager, transaction);
         latest.set(new Begun(transaction, begun));
         if (owner != null) {
-            owner.decidedBy(begun);
+            begun.join(owner);
         }
         try {
             transaction.registerSynchronization(begun);
@@ -118,9 +123,9 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
     /**
      * Commits rows and objects.
      *
-     * @throws RollbackException if neither is kept
-     * @throws HeuristicMixedException if both are kept, and the manager is not sure of all its resources
-     * @throws SystemException if that is not known, since the database is lost
+     * @throws RollbackException if both were rolled back
+     * @throws HeuristicMixedException if both were committed, but another resource of the manager may not be
+     * @throws SystemException if the outcome is unknown
      */
     @Override
     public void commit()
@@ -254,6 +259,22 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
             }
         }
 
+        @Override
+        public <T> T outside(Sql.Work<T> work) throws SQLException {
+            try {
+                Transaction running = manager.suspend();
+                try (Connection connection = database.target().getConnection()) {
+                    return work.run(connection);
+                } finally {
+                    if (running != null) {
+                        manager.resume(running);
+                    }
+                }
+            } catch (InvalidTransactionException | SystemException broken) {
+                throw new SQLException("the transaction manager has failed: " + broken, broken);
+            }
+        }
+
         private static RefusedCallException foreign() {
             return new RefusedCallException(
                     "An atomic method cannot take part in this transaction, which the manager has begun without"
@@ -263,7 +284,9 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
 
     private record AtEnd(Runnable task) implements Synchronization {
         @Override
-        public void beforeCompletion() {}
+        public void beforeCompletion() {
+            Lease.checkBeforeCommit();
+        }
 
         @Override
         public void afterCompletion(int status) {

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,8 @@ final class JdbcFolder implements RemoteFolder {
     private final Database database;
     private final HeldLease lease;
     private final Pieces pieces;
-    private final TreeMap<String, JdbcFile> files = new TreeMap<>();
+    private final Map<String, JdbcFile> files = new ConcurrentSkipListMap<>();
+    private final CarriedTails carriedTails = new CarriedTails(this);
     private long lastFile;
 
     /** The numbers of pieces rise from one holder of the lease to the next. */
@@ -123,6 +124,16 @@ final class JdbcFolder implements RemoteFolder {
             files.put(each.name(), new JdbcFile(this, each.number(), each.size(), -1));
             lastFile = Math.max(lastFile, each.number());
         }
+    }
+
+    CarriedTails carriedTails() {
+        return carriedTails;
+    }
+
+    /** Returns the key for a new piece, without waiting for a running write; null if the file is gone. */
+    LastWrite.@Nullable Piece newPiece(String name, long position) {
+        JdbcFile file = files.get(name);
+        return file == null ? null : new LastWrite.Piece(file.number(), position, lastPiece.incrementAndGet());
     }
 
     Pieces pieces() {

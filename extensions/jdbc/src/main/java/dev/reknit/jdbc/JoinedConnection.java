@@ -1,11 +1,13 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.jdbc.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.atomic.OuterTransaction;
+import dev.reknit.runtime.lock.Lease;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,31 +16,45 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection as the program has it. Outside of atomic methods it is one of the database. Within one, all that the program has share the one of the
- * {@link JoinedTransaction}, unless it begins a second transaction while the first goes on: that is one of its own, as everywhere.
+ * A connection as the application sees it. Outside of atomic units it forwards to a connection of the pool. Inside one,
+ * all connections of a data source share that of the {@link JoinedTransaction}. The exception is a second transaction
+ * that the application begins during the first: it runs <em>alone</em>, on its own connection.
  */
 final class JoinedConnection implements InvocationHandler {
-    private static final String SPLIT =
-            "an atomic method was called in a second transaction while the first had objects in it, and they cannot"
-                    + " commit apart. Call it in the first transaction, or when that has ended";
+    private static final String SPLIT = "an atomic method was called in a second transaction while the first had"
+            + " objects in it, and they cannot commit apart. Call it in the first transaction, or after that";
 
     private final AtomicDataSource source;
     private final Opener opener;
+    private final List<Runnable> atEnd = new ArrayList<>();
     private @Nullable Connection own;
-
-    /** Whether the program ends transactions by itself. */
-    private boolean inTransaction;
-
-    private boolean closed;
     private @Nullable JoinedTransaction joined;
     private @Nullable Map<Savepoint, UnitMark> savepoints;
-
-    /** Of a transaction that is for itself. */
+    private Mode mode = Mode.AUTO_COMMIT;
+    private Progress progress = Progress.BEGUN;
     private UnitMark began = UnitMark.now();
+    private WriteProbe probe = WriteProbe.LATE;
+    private boolean isDeclaredReadOnly;
+    private boolean isExposed;
+    private boolean closed;
 
-    private boolean hasChanged;
+    /** Who has turned auto-commit off. */
+    private enum Mode {
+        AUTO_COMMIT,
+        /** The pool; the application may not know, and never commit. */
+        POOL_DEFAULT,
+        /** The pool, and the application has checked it, as transaction managers do. */
+        CHECKED,
+        EXPLICIT
+    }
 
-    private final List<Runnable> atEnd = new ArrayList<>();
+    /** How far the application's transaction has come. */
+    private enum Progress {
+        ENDED,
+        BEGUN,
+        USED,
+        UPDATED
+    }
 
     /** Opens a connection of the database. */
     @FunctionalInterface
@@ -51,18 +67,14 @@ final class JoinedConnection implements InvocationHandler {
         this.opener = opener;
     }
 
-    /** Within an atomic method that has one already, none is taken from the pool. */
+    /** Takes no connection from the pool if the current unit has one already. */
     static Connection open(AtomicDataSource source, Opener opener) throws SQLException {
         JoinedConnection opened = new JoinedConnection(source, opener);
-        AtomicUnit unit = AtomicUnit.current();
-        if (unit != null && unit.outer() instanceof JoinedTransaction other && other.isOf(source)) {
-            opened.inTransaction = source.beginsTransactions();
-        } else {
-            boolean autoCommit = opened.own().getAutoCommit();
-            source.opened(autoCommit);
-            opened.inTransaction = !autoCommit;
-        }
-        if (opened.inTransaction) {
+        boolean autoCommit = DecidingTransaction.find(AtomicUnit.current(), source) instanceof JoinedTransaction
+                ? !source.beginsTransactions()
+                : source.opened(opened.own());
+        if (!autoCommit) {
+            opened.mode = Mode.POOL_DEFAULT;
             source.begun(opened);
         }
         return WatchedStatement.proxy(Connection.class, opened);
@@ -70,35 +82,10 @@ final class JoinedConnection implements InvocationHandler {
 
     @Override
     public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] given) throws Throwable {
-        try {
-            return dispatch(self, method, given);
-        } finally {
-            tellIfEnded();
-        }
-    }
-
-    private void tellIfEnded() {
-        while (!hasChanged && !atEnd.isEmpty()) {
-            atEnd.remove(0).run();
-        }
-    }
-
-    /** As {@link dev.reknit.runtime.lock.TransactionWatch}. Without a change there is nothing to wait for, and a commit may never come. */
-    boolean atEnd(Runnable task) {
-        return isInTransaction() && hasChanged && live() == null && atEnd.add(task);
-    }
-
-    private @Nullable Object dispatch(Object self, Method method, @Nullable Object @Nullable [] given)
-            throws Throwable {
+        Object first = given == null ? null : given[0];
         switch (method.getName()) {
-            case "setReadOnly":
-                if (AtomicUnit.current() != null
-                        && (free() == null || (given != null && Boolean.TRUE.equals(given[0])))) {
-                    return null; // A hint about a part of the unit's transaction, which must not hold for the rest.
-                }
-                break;
             case "equals":
-                return given != null && self == given[0];
+                return self == first;
             case "hashCode":
                 return System.identityHashCode(self);
             case "toString":
@@ -106,29 +93,40 @@ final class JoinedConnection implements InvocationHandler {
             case "isClosed":
                 return closed;
             case "getAutoCommit":
-                return !inTransaction;
+                mode = mode == Mode.POOL_DEFAULT ? Mode.CHECKED : mode;
+                return mode == Mode.AUTO_COMMIT;
             case "setAutoCommit":
-                setAutoCommit(given != null && Boolean.TRUE.equals(given[0]));
+                setAutoCommit(Boolean.TRUE.equals(first));
                 return null;
-            case "commit":
-                commit();
-                return null;
+            case "setReadOnly":
+                isDeclaredReadOnly = Boolean.TRUE.equals(first);
+                if (AtomicUnit.current() != null && (free() == null || isDeclaredReadOnly)) {
+                    return null; // A hint about a part of the unit's transaction, which must not hold for the rest.
+                }
+                break;
+            case "commit", "rollback":
+                if (first == null) {
+                    end(method.getName().equals("commit"));
+                    return null;
+                }
+                rollingBackTo(first);
+                changingSession(true);
+                break;
+            case "setSavepoint", "releaseSavepoint":
+                changingSession(true);
+                break;
+            case "setSchema", "setCatalog":
+                changingSession(false);
+                break;
             case "close", "abort":
                 close();
                 return null;
-            case "rollback":
-                if (given == null) {
-                    rollBack();
-                    return null;
-                }
-                rollingBackTo(given[0]);
-                break;
             default:
                 break;
         }
-        Connection connection = connection();
-        Object result =
-                WatchedStatement.forward(self, connection, method, given, isRead -> executing(connection, isRead));
+        JoinedTransaction transaction = transaction();
+        Connection connection = transaction == null ? own() : transaction.connection();
+        Object result = WatchedStatement.forward(self, connection, method, given, step -> on(connection, step));
         if (result instanceof Savepoint set) {
             savepoints = savepoints == null ? new WeakHashMap<>() : savepoints;
             savepoints.put(set, UnitMark.now());
@@ -136,177 +134,254 @@ final class JoinedConnection implements InvocationHandler {
         return result;
     }
 
-    private void rollingBackTo(@Nullable Object savepoint) {
+    // ---- statements
+
+    private void changingSession(boolean isSavepoint) throws SQLException {
+        JoinedTransaction transaction = transaction();
+        advance(Progress.USED);
+        if (transaction != null) {
+            transaction.statements++;
+            if (isSavepoint) {
+                transaction.scopes.abandonSavepoints();
+            }
+        }
+    }
+
+    private void rollingBackTo(Object savepoint) {
         UnitMark mark = savepoints == null ? null : savepoints.get(savepoint);
         AtomicUnit unit = AtomicUnit.current();
         if (mark != null && unit != null && live() != null && mark.isPassedBy(unit)) {
-            unit.setRollbackOnly(
-                    "its transaction was rolled back to a savepoint before an atomic method, and objects have no savepoints."
-                            + " Give that method a transaction of its own");
+            unit.setRollbackOnly("its transaction was rolled back to a savepoint before an atomic method, and"
+                    + " objects have no savepoints. Give that method a transaction of its own");
         }
     }
 
-    /** A transaction ends that is for itself. False if its rows belong to objects which another transaction has; that cannot commit then. */
-    private boolean endAlone() {
-        AtomicUnit unit = began.unit();
-        boolean isSplit = false;
-        if (hasChanged && inTransaction && unit != null && unit == AtomicUnit.current() && began.isPassedBy(unit)) {
-            unit.setRollbackOnly(SPLIT);
-            isSplit = true;
-        }
-        began = UnitMark.now();
-        hasChanged = false;
-        return !isSplit;
-    }
-
-    private void executing(Connection on, boolean isRead) throws SQLException {
+    private void on(Connection connection, Step step) throws SQLException {
         JoinedTransaction transaction = transaction();
-        if (transaction != null) {
-            if (on != transaction.connection()) {
-                throw new SQLException(
-                        transaction + " uses another connection, which was there first, and this statement was"
-                                + " prepared before. Prepare it within the method");
+        isExposed |= step == Step.EXPOSED;
+        if (transaction == null) {
+            if (step == Step.BEFORE_QUERY && isInTransaction() && !isUsed()) {
+                startProbe();
             }
-            transaction.executing(isRead);
-        } else if (!isRead) {
-            refuseSecond();
-            hasChanged = true;
+            onAlone(step);
+        } else if (connection != transaction.connection()) {
+            throw new SQLException(transaction + " uses another connection than the one on which this statement was"
+                    + " prepared. Prepare it within the method");
+        } else {
+            transaction.on(step);
+        }
+        advance(step.isUpdate() ? Progress.UPDATED : Progress.USED);
+    }
+
+    private void advance(Progress to) {
+        if (mode != Mode.AUTO_COMMIT && to.compareTo(progress) > 0) {
+            progress = to;
         }
     }
 
-    private void refuseSecond() throws SQLException {
+    /** Checks a statement that the current unit has no transaction for. */
+    private void onAlone(Step step) throws SQLException {
         AtomicUnit unit = AtomicUnit.current();
-        OuterTransaction other = unit == null ? null : unit.outer();
-        if (other instanceof DecidingTransaction same && same.isOf(source) && !(same instanceof JoinedTransaction)) {
+        if (unit == null || !(unit.outer() instanceof DecidingTransaction deciding)) {
+            return;
+        }
+        DecidingTransaction same = DecidingTransaction.find(unit, source);
+        if (same instanceof JoinedTransaction) {
+            return;
+        }
+        if (same != null) {
             throw new SQLException(
                     "this connection was taken before the transaction of " + unit + " began. Take it within");
         }
-        if (other != null && !(other instanceof JoinedTransaction same && same.isOf(source))) {
-            throw new SQLException(
-                    unit + " has changed another database, " + other.name()
-                            + ", and cannot change this one, too: there is one transaction that decides. Change it when the method has returned");
+        if (step.isUpdate() || (step == Step.WAS_QUERY && isInTransaction() && ask() == WriteProbe.Answer.WROTE)) {
+            deciding.checkNoOtherWriter(source, step);
+            if (isInTransaction() && deciding instanceof JoinedTransaction reader) {
+                JoinedTransaction writer = new JoinedTransaction(source, this, own());
+                reader.handOver(writer);
+                writer.on(Step.WAS_UPDATE);
+            }
         }
     }
 
-    private Connection connection() throws SQLException {
-        if (closed) {
-            throw new SQLException("the connection is closed", "08003");
+    /** Spares applications with one database the round trip: there, assuming a write rejects no atomic call. */
+    void startProbe() throws SQLException {
+        if (source.isOneOfSeveral()) {
+            probe = source.bounded(own(), WriteProbe::atStart);
         }
-        JoinedTransaction transaction = transaction();
-        return transaction == null ? own() : transaction.connection();
     }
+
+    WriteProbe.Answer ask() throws SQLException {
+        return source.bounded(own(), probe::ask);
+    }
+
+    // ---- joining
 
     private Connection own() throws SQLException {
         Connection known = own;
         if (known == null) {
             known = opener.open();
             own = known;
-            if (inTransaction) {
+            if (mode != Mode.AUTO_COMMIT) {
                 known.setAutoCommit(false);
             }
         }
         return known;
     }
 
-    /** The one that it takes part in; null if it is for itself. */
+    /** Returns the transaction that it shares, after joining the current unit if necessary; null if it runs alone. */
     private @Nullable JoinedTransaction transaction() throws SQLException {
+        if (closed) {
+            throw new SQLException("the connection is closed", "08003");
+        }
         JoinedTransaction live = live();
         AtomicUnit unit = AtomicUnit.current();
         if (live != null && live.isOfAnotherThread()) {
-            throw new SQLException("the connection belongs to " + live
-                    + ", which another thread has called, until that has returned. A pool"
-                    + " has to be within the AtomicDataSource, and not around it");
+            throw new SQLException("the connection belongs to " + live + ", which is running on another thread."
+                    + " A pool has to be within the AtomicDataSource, and not around it");
         }
         if (live != null || unit == null) {
             return live;
         }
-        OuterTransaction outer = unit.outer();
-        if (outer == null) {
-            JoinedTransaction begun = new JoinedTransaction(source, this, own(), unit);
-            unit.decidedBy(begun);
-            outer = begun;
-        }
-        if (outer instanceof JoinedTransaction found
-                && found.isOf(source)
-                && (!inTransaction || found.isFreeFor(this))) {
-            joined = found;
+        DecidingTransaction found = DecidingTransaction.find(unit, source);
+        if (found == null && canEndWith(unit)) {
+            JoinedTransaction begun = new JoinedTransaction(source, this, own());
+            begun.join(unit);
+            begun.admit(this);
+            joined = begun;
+            begun.start();
+        } else if (found instanceof JoinedTransaction shared && !shared.isOver() && !isUsed() && shared.admit(this)) {
+            joined = shared;
+            atEnd.forEach(shared::atEnd);
+            atEnd.clear();
         }
         return joined;
     }
 
+    /** Returns false for a transaction in a second database that somebody outside of the atomic method will end. */
+    private boolean canEndWith(AtomicUnit unit) {
+        if (unit.outer() == null || mode == Mode.AUTO_COMMIT) {
+            return unit.isCalling();
+        }
+        return unit.outer() instanceof JoinedTransaction first
+                && (first.pending == null || (began.unit() == unit && began.isInCall()));
+    }
+
     private @Nullable JoinedTransaction live() {
         if (joined != null && joined.isOver()) {
+            if (joined.connection() != own) {
+                progress = Progress.ENDED;
+            }
             joined = null;
         }
         return joined;
     }
 
-    /** The transaction that the program has begun on it, for the unit of an atomic method that is called within. */
+    /** Returns the application's transaction, for the unit of an atomic method that is called inside it. */
     JoinedTransaction begunTransaction() throws SQLException {
         JoinedTransaction begun = live();
         if (begun == null) {
-            begun = new JoinedTransaction(source, this, own(), null);
+            begun = new JoinedTransaction(source, this, own());
+            begun.start();
         }
         return begun;
     }
 
     void joins(JoinedTransaction transaction) {
         joined = transaction;
-        transaction.changedBefore(hasChanged);
+        advance(Progress.BEGUN);
     }
 
-    boolean isInTransaction() {
-        return inTransaction && !closed;
-    }
-
-    private void setAutoCommit(boolean is) throws SQLException {
-        if (is != inTransaction) {
-            return;
-        }
-        JoinedTransaction transaction = live();
-        if (is && (transaction != null || hasChanged)) {
-            commit();
-        }
-        began = UnitMark.now();
-        hasChanged = false;
-        inTransaction = !is;
-        Connection free = free();
-        if (free != null) {
-            free.setAutoCommit(is);
-        }
-        if (is) {
-            source.ended(this);
-        } else {
-            source.begun(this);
-        }
-    }
-
-    /** Its own connection, if there is one, and no transaction that goes on has it. */
+    /** Returns its own connection, unless it has none or a running unit has borrowed it. */
     private @Nullable Connection free() {
         JoinedTransaction transaction = live();
         return transaction != null && transaction.connection() == own ? null : own;
     }
 
-    private void commit() throws SQLException {
-        JoinedTransaction transaction = live();
-        if (transaction == null) {
-            if (!endAlone()) {
-                connection().rollback();
-                throw new SQLException("the transaction was rolled back: " + SPLIT);
-            }
-            connection().commit();
+    /** Takes its connection back from a unit that has ended. */
+    void returned(Connection connection) throws SQLException {
+        ended();
+        if (closed) {
+            connection.close();
         } else {
-            transaction.commit(this);
+            connection.setAutoCommit(mode == Mode.AUTO_COMMIT);
         }
     }
 
-    private void rollBack() throws SQLException {
+    // ---- transaction boundaries
+
+    private void setAutoCommit(boolean on) throws SQLException {
+        boolean changes = on != (mode == Mode.AUTO_COMMIT);
         JoinedTransaction transaction = live();
+        if (changes && on && (transaction == null ? isUsed() : !transaction.isRolledBack)) {
+            end(true);
+        }
+        mode = on ? Mode.AUTO_COMMIT : Mode.EXPLICIT;
+        if (changes) {
+            if (on) {
+                source.ended(this);
+            } else {
+                source.begun(this);
+            }
+            Connection free = free();
+            if (free != null) {
+                free.setAutoCommit(on);
+            }
+            ended();
+        }
+        advance(Progress.BEGUN);
+        if (transaction != null && !transaction.isOver()) {
+            transaction.admit(this);
+        } else if (!on && began.isInCall()) {
+            JoinedTransaction unused = transaction();
+        }
+    }
+
+    private void end(boolean commits) throws SQLException {
+        JoinedTransaction transaction = transaction();
         if (transaction == null) {
-            boolean unused = endAlone();
-            connection().rollback();
+            endAlone(commits);
+        } else if (commits) {
+            transaction.commit(this);
         } else {
             transaction.rollBack(this);
+        }
+        progress = Progress.ENDED;
+    }
+
+    private void endAlone(boolean commits) throws SQLException {
+        try {
+            String refusal = isSplit(commits) ? SPLIT : Lease.lost();
+            if (commits && refusal == null) {
+                own().commit();
+                return;
+            }
+            own().rollback();
+            if (commits) {
+                throw new SQLTransactionRollbackException("the transaction was rolled back: " + refusal, "40000");
+            }
+        } finally {
+            ended();
+        }
+    }
+
+    /** Dooms the current unit if it has objects of this transaction, and their outcomes could differ. */
+    private boolean isSplit(boolean commits) {
+        AtomicUnit unit = AtomicUnit.current();
+        if (unit == null || unit != began.unit() || !isInTransaction() || !began.isPassedBy(unit)) {
+            return false;
+        }
+        boolean is = !commits || mayHaveWritten();
+        if (is) {
+            unit.setRollbackOnly(SPLIT);
+        }
+        return is;
+    }
+
+    private boolean mayHaveWritten() {
+        try {
+            return hasUpdated() || (isUsed() && ask() != WriteProbe.Answer.ONLY_READ);
+        } catch (SQLException aborted) {
+            return true;
         }
     }
 
@@ -315,30 +390,80 @@ final class JoinedConnection implements InvocationHandler {
             return;
         }
         JoinedTransaction transaction = live();
+        AtomicUnit unit = AtomicUnit.current();
         try {
             if (transaction != null) {
                 transaction.closing(this);
-            } else {
-                boolean unused = endAlone();
+            } else if (!isSplit(true) && unit != null && unit.isCalling() && !isExplicit() && mayHaveWritten()) {
+                unit.setRollbackOnly(JoinedTransaction.NOT_COMMITTED);
             }
         } finally {
             closed = true;
             source.ended(this);
             Connection free = free();
-            if (free != null) {
-                free.close();
+            try {
+                if (free != null) {
+                    free.close();
+                }
+            } finally {
+                ended();
             }
         }
     }
 
-    /** A transaction has ended that had its connection. */
-    void returned(Connection connection) throws SQLException {
-        hasChanged = false;
-        tellIfEnded();
-        if (closed) {
-            connection.close();
-        } else {
-            connection.setAutoCommit(!inTransaction);
+    private void ended() {
+        progress = Progress.ENDED;
+        began = UnitMark.now();
+        while (live() == null && !atEnd.isEmpty()) {
+            atEnd.remove(0).run();
         }
+    }
+
+    /**
+     * As {@link dev.reknit.runtime.lock.TransactionWatch}. A transaction counts before its first statement, because a
+     * mapper writes at the commit. A connection that is idle after a commit does not: the next may never come.
+     */
+    boolean atEnd(Runnable task) {
+        return isInTransaction() && isActive() && live() == null && atEnd.add(task);
+    }
+
+    /** Runs a task when the unit that has borrowed its connection ends. */
+    void atReturn(Runnable task) {
+        atEnd.add(task);
+    }
+
+    // ---- state
+
+    boolean isInTransaction() {
+        return mode != Mode.AUTO_COMMIT && !closed;
+    }
+
+    /** Returns whether the application knows that auto-commit is off. */
+    boolean isManaged() {
+        return isInTransaction() && mode != Mode.POOL_DEFAULT;
+    }
+
+    boolean isExplicit() {
+        return mode == Mode.EXPLICIT && !closed;
+    }
+
+    boolean isActive() {
+        return progress != Progress.ENDED;
+    }
+
+    boolean isUsed() {
+        return progress.compareTo(Progress.USED) >= 0;
+    }
+
+    boolean hasUpdated() {
+        return progress == Progress.UPDATED;
+    }
+
+    boolean isDeclaredReadOnly() {
+        return isDeclaredReadOnly;
+    }
+
+    boolean isExposed() {
+        return isExposed;
     }
 }

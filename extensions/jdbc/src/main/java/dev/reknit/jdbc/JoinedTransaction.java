@@ -3,99 +3,179 @@ package dev.reknit.jdbc;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
-import dev.reknit.runtime.atomic.RolledBackException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction that is committed by its connection, as with plain JDBC and Spring.
+ * A transaction that its connection commits, as with plain JDBC, Spring and Hibernate.
  *
- * <p>If the program has begun it before the first atomic method, it ends the unit. Otherwise it belongs to the atomic method: what the program commits takes
- * effect when that has returned. For the thread of the unit.
+ * <p>If the application began it before the first atomic method, it ends the unit. Otherwise it belongs to the atomic
+ * method, and a commit by the application takes effect when that returns. For the thread of the unit.
  */
 final class JoinedTransaction extends DecidingTransaction {
+    static final String NOT_COMMITTED =
+            "a connection was closed with uncommitted changes. Call commit() or rollback() before close()";
+
     private final JoinedConnection owner;
     private final Connection connection;
     private final Thread thread = Thread.currentThread();
 
-    /** Whose transaction it is, if the program has begun one. */
+    /** The connection on which the application has begun a transaction, if any. */
     private @Nullable JoinedConnection user;
 
-    /** The changes that the program has committed. */
-    private long committed;
+    /** The user's transaction, if it is inside the atomic method and declared read-only. */
+    private QueryScopes.@Nullable Scope readOnly;
 
-    /** What has become of it within an atomic method, and takes effect when that has ended. */
+    /** The counts at the application's last commit, or at the start of its transaction. */
+    private long committedUpdates;
+
+    private long committedStatements = -1;
+
+    /** Whether the application has committed inside an atomic method that is still running. */
     private boolean isToCommit;
 
     private boolean over;
 
-    /** @param unit that of the atomic method that it belongs to; null if the program has begun it */
-    JoinedTransaction(AtomicDataSource source, JoinedConnection owner, Connection connection, @Nullable AtomicUnit unit)
-            throws SQLException {
-        super(source, unit);
+    JoinedTransaction(AtomicDataSource source, JoinedConnection owner, Connection connection) throws SQLException {
+        super(source);
         this.owner = owner;
         this.connection = connection;
-        if (unit == null || owner.isInTransaction()) {
-            user = owner;
-        }
+        this.isExposed = owner.isExposed();
+        this.statements = owner.isUsed() || isExposed ? 1 : 0;
+        this.updates = owner.hasUpdated() ? 1 : 0;
         connection.setAutoCommit(false);
+    }
+
+    /** Does the work that is possible only before the first statement. */
+    void start() throws SQLException {
+        if (statements == 0) {
+            source.tables().prepare(connection);
+            owner.startProbe();
+        }
     }
 
     Connection connection() {
         return connection;
     }
 
+    @Override
+    <T> T onConnection(Sql.Work<T> work) throws SQLException {
+        return source.bounded(connection, work);
+    }
+
+    @Override
+    boolean mayHaveWritten() throws SQLException {
+        return updates > 0 || (statements > 0 && owner.ask() != WriteProbe.Answer.ONLY_READ);
+    }
+
+    void atEnd(Runnable task) {
+        owner.atReturn(task);
+    }
+
     boolean isOver() {
         return over || unit == null;
     }
 
-    /** Whether a connection on which the program has begun a transaction can have this one. */
-    boolean isFreeFor(JoinedConnection other) {
-        if (user == null || !user.isInTransaction()) {
-            user = other;
-        }
-        return user == other;
+    /** Returns whether it belongs to an atomic method of another thread. */
+    boolean isOfAnotherThread() {
+        return pending == null && thread != Thread.currentThread();
     }
 
-    // ---- what the program does
+    /** Lets a connection share this transaction, unless the application has begun a second one on it. */
+    boolean admit(JoinedConnection other) {
+        if (!other.isInTransaction() || other == user) {
+            return true;
+        }
+        if (user != null && user.isInTransaction() && (pending != null || user.isManaged())) {
+            return pending == null && !other.isManaged();
+        }
+        closeReadOnly();
+        user = other;
+        committedUpdates = updates;
+        committedStatements = -1;
+        readOnly = other.isDeclaredReadOnly() ? scopes.open() : null;
+        return true;
+    }
+
+    private void closeReadOnly() {
+        if (readOnly != null) {
+            scopes.close(readOnly);
+            readOnly = null;
+        }
+    }
+
+    /** Lets the first transaction that writes end the unit. This one has only read, and continues by itself. */
+    void handOver(JoinedTransaction writer) {
+        PendingUnit ending = Objects.requireNonNull(pending);
+        writer.join(ending.unit());
+        writer.attach(ending);
+        writer.isRolledBack = isRolledBack;
+        ending.unit().replaceOuter(writer);
+        leaveGroup();
+        if (isToCommit || isRolledBack) {
+            dismiss(!isRolledBack);
+        }
+        over = true;
+    }
+
+    // ---- calls of the application
 
     void commit(JoinedConnection by) throws SQLException {
-        if (isOfMethod()) {
-            executing(true);
-            committed = changes();
-            isToCommit = true;
-        } else {
+        if (!isOfMethod()) {
             end(by, true);
+            return;
         }
+        checkNotRolledBack();
+        closeReadOnly();
+        committedUpdates = updates;
+        committedStatements = statements;
+        isToCommit |= by == user;
     }
 
     void rollBack(JoinedConnection by) throws SQLException {
         if (!isOfMethod()) {
             end(by, false);
-        } else if (changes() > committed && !isRolledBack) {
+        } else if (by == user && readOnly != null && scopes.rollBack(readOnly)) {
+            commit(by);
+        } else if (!isRolledBack && (by.isActive() || statements != committedStatements)) {
+            // The condition spares a rollback right after a commit, as in a finally block: its transaction is empty.
             isRolledBack = true;
+            scopes.abandonSavepoints();
             try {
-                connection.rollback();
+                complete(false);
             } catch (SQLException refused) {
                 throw new SQLException(
-                        "the transaction of " + unit + " was not rolled back: " + refused.getMessage()
-                                + ". If it is one of Jakarta's manager, begin it by JakartaTransactions",
+                        "the rollback of " + unit + " failed: " + refused.getMessage()
+                                + ". If Jakarta's manager owns the transaction, begin it with JakartaTransactions",
                         refused.getSQLState(),
                         refused);
             }
         }
     }
 
-    /** What was not committed is rolled back. */
+    /** Closing is no rollback: a pool with auto-commit off hands out connections that nobody commits. */
     void closing(JoinedConnection by) throws SQLException {
-        if (by.isInTransaction() && by == user) {
-            if (changes() > committed) {
-                rollBack(by);
-            } else {
-                commit(by);
+        if (by != user || !by.isInTransaction() || isRolledBack) {
+            return;
+        }
+        if (isOfMethod()) {
+            if (updates > committedUpdates && (by.isExplicit() || pending != null)) {
+                Objects.requireNonNull(unit).setRollbackOnly(NOT_COMMITTED);
             }
+            commit(by);
+            return;
+        }
+        boolean onlyRead = false;
+        try {
+            onlyRead = !mayHaveWritten();
+        } finally {
+            end(by, onlyRead);
+        }
+        if (!onlyRead && (updates == 0 || !by.isExplicit())) {
+            throw new SQLException(unit + " was rolled back: " + NOT_COMMITTED, "25001");
         }
     }
 
@@ -103,21 +183,24 @@ final class JoinedTransaction extends DecidingTransaction {
         return pending == null || pending.unit().isCalling();
     }
 
-    private void end(JoinedConnection by, boolean isKept) throws SQLException {
-        PendingUnit ending = pending;
-        if (ending == null || by != user) {
+    private void end(JoinedConnection by, boolean commits) throws SQLException {
+        PendingUnit ending = Objects.requireNonNull(pending);
+        if (by != user) {
+            if (!commits) {
+                ending.unit().setRollbackOnly("another connection that shares its transaction has called rollback()");
+            }
             return;
         }
         if (!ending.isFree()) {
             throw new SQLException(
                     thread == Thread.currentThread()
-                            ? "the transaction has durable objects in it, and cannot end within a method that may still take back what it"
-                                    + " has changed. End it when that has returned"
-                            : "the transaction has durable objects in it, and only the thread that has changed them can end it: "
-                                    + thread);
+                            ? "the transaction has durable objects in it, and cannot end inside a checkpointed method."
+                                    + " End it after that has returned"
+                            : "the transaction has durable objects in it, and only the thread that has changed them"
+                                    + " can end it: " + thread);
         }
         try {
-            if (isKept) {
+            if (commits) {
                 ending.commit();
             } else {
                 ending.takeBack();
@@ -125,15 +208,17 @@ final class JoinedTransaction extends DecidingTransaction {
         } catch (NotCommittedException failure) {
             throw failure.reason();
         } catch (RuntimeException failure) {
-            throw new SQLException(failure.getMessage(), isInDoubt() ? "08007" : null, failure);
+            String state = failure instanceof CommitUnknownException ? "08007" : null;
+            throw new SQLException(failure.getMessage(), state, failure);
         }
     }
 
-    // ---- what becomes of the unit
+    // ---- calls of the unit
 
     @Override
     public void attach(PendingUnit to) {
         super.attach(to);
+        user = owner;
         owner.joins(this);
     }
 
@@ -149,75 +234,67 @@ final class JoinedTransaction extends DecidingTransaction {
 
     @Override
     public boolean begin(AtomicUnit of, List<Participant> others) {
-        if (isRolledBack) {
-            throw new RolledBackException();
-        }
-        if (pending == null && changes() > committed && user != null && user.isInTransaction()) {
+        if (pending == null && updates > committedUpdates && user != null && user.isExplicit()) {
             throw leftOpen(of);
         }
         try {
-            if (changes() == 0 && (others.isEmpty() || !source.decisions().isChanged(connection))) {
-                connection.commit();
-                giveBack();
-                return false;
+            if (mayHaveWritten()) {
+                beginDeciding(of, others);
+                limitIdleTime("@reknit_wait_timeout = @@session.wait_timeout, session wait_timeout = 10");
+                return true;
             }
-            if (!others.isEmpty()) {
-                source.decisions().checkReady();
-            } else {
-                checkAlive(connection);
-            }
-            return true;
+            complete(true);
+            giveBack();
+            dismissAll(true);
+            return false;
         } catch (SQLException failure) {
             throw new NotCommittedException(of, failure);
         }
     }
 
     @Override
-    public void announce(AtomicUnit of, List<Participant> others) {
+    void commit(AtomicUnit of) {
         try {
-            announce(connection, of, others);
+            complete(true);
         } catch (SQLException failure) {
-            throw new NotCommittedException(of, failure);
-        }
-    }
-
-    @Override
-    void commit(AtomicUnit of, boolean hasRow) {
-        try {
-            connection.commit();
-        } catch (SQLException failure) {
-            if (isRefused(of, hasRow, failure)) {
+            if (isRefused(of, failure)) {
                 throw new NotCommittedException(of, failure);
             }
         }
         giveBack();
     }
 
-    /** If the session is still there, it is asked itself: the pool may have no other. */
-    private boolean isRefused(AtomicUnit of, boolean hasRow, SQLException failure) {
+    /** Trusts a refusal only if it is the answer of a session that is still alive. */
+    private boolean isRefused(AtomicUnit of, SQLException failure) {
         try {
-            connection.rollback();
-            boolean isKept = hasRow && source.decisions().isCommitted(connection, of.id());
-            connection.rollback();
-            return !isKept;
+            complete(false);
+            if (!CommitUnknownException.isUnanswered(failure)) {
+                return true;
+            }
         } catch (SQLException broken) {
-            Connections.drop(connection); // Otherwise the other session would wait for this one.
-            return hasFailed(of, hasRow, failure);
+            // Another session has to ask.
+        }
+        Connections.drop(connection); // The pool may have no other.
+        return hasFailed(of, failure);
+    }
+
+    private void complete(boolean commits) throws SQLException {
+        try (NetworkDeadline deadline = source.deadline(connection)) {
+            if (commits) {
+                connection.commit();
+            } else {
+                connection.rollback();
+            }
         }
     }
 
-    /** Whether it belongs to an atomic method of another thread. */
-    boolean isOfAnotherThread() {
-        return pending == null && thread != Thread.currentThread();
-    }
-
     @Override
-    void abort() {
+    void dismiss(boolean commits) {
         if (!over) {
             try {
-                connection.rollback();
+                complete(commits);
             } catch (SQLException broken) {
-                // Then the database does it.
+                Connections.drop(connection); // Restoring auto-commit could commit it.
             }
             giveBack();
         }
@@ -226,9 +303,20 @@ final class JoinedTransaction extends DecidingTransaction {
     private void giveBack() {
         over = true;
         try {
-            owner.returned(connection);
+            try {
+                limitIdleTime("session wait_timeout = @reknit_wait_timeout");
+            } finally {
+                owner.returned(connection);
+            }
         } catch (SQLException broken) {
-            // Whoever uses it next finds out.
+            // The next use of the connection reports it.
+        }
+    }
+
+    /** Recovery waits for the decision row, so MySQL must not keep the session of a lost client for hours. */
+    private void limitIdleTime(String assignments) throws SQLException {
+        if (hasDecisionRow() && Dialect.of(connection) == Dialect.MYSQL) {
+            onConnection(own -> Sql.run(own, "set " + assignments));
         }
     }
 }

@@ -14,19 +14,36 @@ import java.util.Arrays;
  *
  * @param lease as it was acquired
  * @param changes the counter
- * @param number with file and position, the key of the last append since the counter rose; 0 if there is none
+ * @param appended the last append since the counter rose
+ * @param carried the furthest piece that a transaction of the application has committed meanwhile. It is not ordered
+ *     with the folder's own writes, so the next one checks both
  */
-record LastWrite(Leases.Row lease, long changes, long file, long position, long number) {
-    /** Selects the lease row if it is still held and the server has this write. Takes the {@link #parameters}. */
-    static final String CONDITION = "id = ? and token = ? and process = ? and (? = 0 or exists (select 1 from"
+record LastWrite(Leases.Row lease, long changes, Piece appended, Piece carried) {
+    private static final String HAS_PIECE = " and (? = 0 or exists (select 1 from"
             + " reknit_piece p where p.folder = ? and p.file = ? and p.position = ? and p.number = ?))";
 
+    /** Selects the lease row if it is still held and the server has this write. Takes the {@link #parameters}. */
+    static final String CONDITION = "id = ? and token = ? and process = ?" + HAS_PIECE + HAS_PIECE;
+
+    /** The key of a row of {@code reknit_piece}. */
+    record Piece(long file, long position, long number) {
+        static final Piece NONE = new Piece(0, 0, 0);
+    }
+
+    static LastWrite of(Leases.Row acquired) {
+        return new LastWrite(acquired, 0, Piece.NONE, Piece.NONE);
+    }
+
     LastWrite afterChange() {
-        return new LastWrite(lease, changes + 1, 0, 0, 0);
+        return new LastWrite(lease, changes + 1, Piece.NONE, Piece.NONE);
     }
 
     LastWrite afterAppend(long toFile, long at, long piece) {
-        return new LastWrite(lease, changes, toFile, at, piece);
+        return new LastWrite(lease, changes, new Piece(toFile, at, piece), Piece.NONE);
+    }
+
+    LastWrite withCarried(Piece piece) {
+        return new LastWrite(lease, changes, appended, piece);
     }
 
     /** Returns the value of the {@code process} column. */
@@ -36,7 +53,21 @@ record LastWrite(Leases.Row lease, long changes, long file, long position, long 
 
     /** Returns some leading parameters, followed by those of the {@link #CONDITION}. */
     Object[] parameters(Object... leading) {
-        Object[] own = {lease.id(), lease.token(), process(), number, lease.id(), file, position, number};
+        Object[] own = {
+            lease.id(),
+            lease.token(),
+            process(),
+            appended.number,
+            lease.id(),
+            appended.file,
+            appended.position,
+            appended.number,
+            carried.number,
+            lease.id(),
+            carried.file,
+            carried.position,
+            carried.number
+        };
         Object[] all = Arrays.copyOf(leading, leading.length + own.length);
         System.arraycopy(own, 0, all, leading.length, own.length);
         return all;

@@ -3,7 +3,6 @@ package dev.reknit.jdbc;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
-import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.store.StoreException;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
@@ -34,9 +33,9 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
     /** What the manager said of resources besides the database, which has committed. */
     private @Nullable HeuristicMixedException mixed;
 
-    ManagedTransaction(
-            AtomicDataSource source, TransactionManager manager, Transaction transaction, @Nullable AtomicUnit unit) {
-        super(source, unit);
+    ManagedTransaction(AtomicDataSource source, TransactionManager manager, Transaction transaction) {
+        super(source);
+        this.statements = 1; // Only the manager may roll it back as a whole.
         this.manager = manager;
         this.transaction = transaction;
     }
@@ -60,7 +59,20 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
         Connection connection = enlisted(opener);
         return WatchedStatement.proxy(
                 Connection.class,
-                (self, method, given) -> WatchedStatement.forward(self, connection, method, given, this::executing));
+                (self, method, given) -> WatchedStatement.forward(self, connection, method, given, this::on));
+    }
+
+    @Override
+    <T> T onConnection(Sql.Work<T> work) throws SQLException {
+        try (Connection connection = enlisted(source.target()::getConnection)) {
+            return source.bounded(connection, work);
+        }
+    }
+
+    /** A mapper writes when the manager commits, which is too late to ask. */
+    @Override
+    boolean mayHaveWritten() {
+        return true;
     }
 
     private Connection enlisted(JoinedConnection.Opener opener) throws SQLException {
@@ -100,7 +112,7 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
         try {
             free.commit();
         } catch (RuntimeException failure) {
-            if (isInDoubt()) {
+            if (failure instanceof CommitUnknownException) {
                 throw (SystemException) new SystemException(failure.getMessage()).initCause(failure);
             }
             throw failure.getCause() instanceof RollbackException own
@@ -170,12 +182,8 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
     @Override
     public void returned() {}
 
-    /** It decides even if no statement was seen: a mapper writes when the manager commits. */
     @Override
     public boolean begin(AtomicUnit of, List<Participant> others) {
-        if (isRolledBack) {
-            throw new RolledBackException();
-        }
         if (pending == null && shown) {
             throw leftOpen(of);
         }
@@ -183,15 +191,11 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
             if (!transaction.equals(manager.getTransaction()) || transaction.getStatus() != Status.STATUS_ACTIVE) {
                 throw new StoreException(
                         of
-                                + " has not happened, since its transaction was marked for rollback, has timed out, or is suspended.",
+                                + " was rolled back, because its transaction was marked for rollback, has timed out, or is suspended.",
                         null);
             }
-            if (!others.isEmpty()) {
-                source.decisions().checkReady();
-            } else if (changes() > 0) {
-                try (Connection connection = enlisted(source.target()::getConnection)) {
-                    checkAlive(connection);
-                }
+            if (!others.isEmpty() || statements > 1) {
+                beginDeciding(of, others);
             }
             return true;
         } catch (SQLException | SystemException failure) {
@@ -199,18 +203,9 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
         }
     }
 
+    /** A manager may report an unanswered commit as a rollback, so the decision row counts if there is one. */
     @Override
-    public void announce(AtomicUnit of, List<Participant> others) {
-        try (Connection connection = enlisted(source.target()::getConnection)) {
-            announce(connection, of, others);
-        } catch (SQLException failure) {
-            throw new NotCommittedException(of, failure);
-        }
-    }
-
-    /** A manager may take a commit without an answer for a rollback, so it is believed only where there is no row to ask for. */
-    @Override
-    void commit(AtomicUnit of, boolean hasRow) {
+    void commit(AtomicUnit of) {
         ending = true;
         of.refuseCalls(
                 "the transaction of " + of + " is committing. Call it before or after, and not in a Synchronization");
@@ -221,7 +216,8 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
                 | HeuristicRollbackException
                 | SystemException
                 | RuntimeException failure) {
-            if ((!hasRow && failure instanceof RollbackException) || hasFailed(of, hasRow, failure)) {
+            boolean isRefused = failure instanceof RollbackException && !CommitUnknownException.isUnanswered(failure);
+            if ((isRefused && !hasDecisionRow()) || hasFailed(of, failure)) {
                 throw notCommitted(of, failure);
             }
             mixed = failure instanceof HeuristicMixedException some ? some : null;
@@ -231,11 +227,12 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
     }
 
     private static StoreException notCommitted(AtomicUnit of, Exception why) {
-        return new StoreException(of + " has not happened, since its transaction did not commit: " + why + ".", why);
+        return new StoreException(of + " was rolled back, because its transaction did not commit: " + why + ".", why);
     }
 
+    /** It always decides, so it has either ended or is to roll back. */
     @Override
-    void abort() {
+    void dismiss(boolean commits) {
         if (ending) {
             return;
         }

@@ -4,14 +4,14 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.store.StoreException;
 import java.sql.SQLException;
 
-/** A database has not committed the transaction of an atomic unit, which is taken back therefore. */
+/** A database has not committed the transaction of an atomic unit, which is therefore rolled back. */
 final class NotCommittedException extends StoreException {
     private static final long serialVersionUID = 1;
 
     private final SQLException reason;
 
     NotCommittedException(AtomicUnit unit, SQLException reason) {
-        super(unit + " has not happened, since the database did not commit it: " + SqlAdvice.on(reason) + ".", reason);
+        super(unit + " was rolled back, because the database did not commit it: " + SqlAdvice.on(reason) + ".", reason);
         this.reason = reason;
     }
 

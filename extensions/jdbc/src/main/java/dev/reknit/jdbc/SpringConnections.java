@@ -4,6 +4,9 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.sql.Connection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +48,31 @@ final class SpringConnections {
             return new SpringConnections(
                     Class.forName(TRANSACTIONS, true, loader), Class.forName(CONNECTIONS, true, loader));
         } catch (ReflectiveOperationException | LinkageError none) {
+            return null;
+        }
+    }
+
+    /** Returns the targets of Spring's routing data source, also behind its proxies; otherwise the data source itself. */
+    static List<DataSource> routes(DataSource source) {
+        if (property(source, "getResolvedDataSources") instanceof Map<?, ?> targets && !targets.isEmpty()) {
+            return Stream.concat(
+                            targets.values().stream(),
+                            Stream.ofNullable(property(source, "getResolvedDefaultDataSource")))
+                    .distinct()
+                    .flatMap(each -> routes((DataSource) each).stream())
+                    .toList();
+        }
+        if (property(source, "getTargetDataSource") instanceof DataSource target
+                && !routes(target).contains(target)) {
+            return routes(target);
+        }
+        return List.of(source);
+    }
+
+    private static @Nullable Object property(DataSource source, String getter) {
+        try {
+            return source.getClass().getMethod(getter).invoke(source);
+        } catch (ReflectiveOperationException absent) {
             return null;
         }
     }

@@ -64,4 +64,27 @@ final class Sql {
             statement.setObject(i + 1, parameters[i]);
         }
     }
+
+    /** Work on a borrowed connection. */
+    @FunctionalInterface
+    interface Work<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    /** Executes a statement, and returns the last column of its rows; none for an update. */
+    static List<String> run(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(statement, parameters);
+            List<String> values = new ArrayList<>(1);
+            if (statement.execute()) {
+                try (ResultSet rows = statement.getResultSet()) {
+                    int last = rows.getMetaData().getColumnCount();
+                    while (rows.next()) {
+                        values.add(rows.getString(last));
+                    }
+                }
+            }
+            return values;
+        }
+    }
 }

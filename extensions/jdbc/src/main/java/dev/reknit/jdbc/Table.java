@@ -1,17 +1,12 @@
 package dev.reknit.jdbc;
 
-import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.config.Setting;
-import dev.reknit.runtime.config.Values;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** Reknit's tables. Their only definition is the published DDL, {@link Dialect#schema()}. */
 enum Table {
@@ -20,18 +15,6 @@ enum Table {
     PIECE,
     DECISION,
     QUORUM;
-
-    private static final String PREFIX = "reknit.jdbc.";
-    private static final String CREATE = "createTables";
-
-    /** Returns whether the configuration allows creating missing tables. */
-    static boolean mayCreate(Environment environment, @Nullable ClassLoader loader) {
-        Setting setting = environment
-                .configuration()
-                .named(PREFIX, List.of(CREATE), loader)
-                .get(CREATE);
-        return setting == null || Values.flag(setting);
-    }
 
     /** Returns whether a connection sees this table. Does not abort its transaction. */
     boolean exists(Connection connection) throws SQLException {
@@ -58,8 +41,8 @@ enum Table {
         String schema = Dialect.of(connection).schema();
         if (!allowed) {
             throw new SQLException(
-                    "the table " + this + " is missing, and " + PREFIX + CREATE + " is off. Apply dev/reknit/jdbc/"
-                            + schema + " from the reknit-jdbc jar",
+                    "the table " + this + " is missing, and " + JdbcSettings.PREFIX + JdbcSettings.CREATE
+                            + " is off. Apply dev/reknit/jdbc/" + schema + " from the reknit-jdbc jar",
                     "42P01");
         }
         try (InputStream file = Table.class.getResourceAsStream(schema)) {

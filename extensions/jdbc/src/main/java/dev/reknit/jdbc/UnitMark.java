@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unit null if the thread was in none
  */
-record UnitMark(@Nullable AtomicUnit unit, long keptCalls) {
-    private static final UnitMark OUTSIDE = new UnitMark(null, 0);
+record UnitMark(@Nullable AtomicUnit unit, long keptCalls, boolean isInCall) {
+    private static final UnitMark OUTSIDE = new UnitMark(null, 0, false);
 
     static UnitMark now() {
         AtomicUnit unit = AtomicUnit.current();
-        return unit == null ? OUTSIDE : new UnitMark(unit, unit.keptCalls());
+        return unit == null ? OUTSIDE : new UnitMark(unit, unit.keptCalls(), unit.isCalling());
     }
 
     /** Whether a unit has the changes of an atomic method that has ended since. */

@@ -5,30 +5,52 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that tells before it is executed.
+ * A statement that reports its executions. The SQL text is never examined: an <em>update</em> is a statement that yields
+ * an update count, and is assumed to write. Any other is a <em>query</em>, and only the database knows whether it wrote.
  *
- * @param shown the connection as the program has it
- * @param sql what it was prepared with; empty if it was not
+ * @param shown the connection as the application sees it
  */
-record WatchedStatement(Object shown, Statement statement, String sql, Watcher watcher) implements InvocationHandler {
-    /** Is told, and may refuse. */
-    @FunctionalInterface
-    interface Watcher {
-        void executing(boolean isRead) throws SQLException;
+record WatchedStatement(Object shown, Statement statement, Watcher watcher) implements InvocationHandler {
+    /** The steps of an execution. */
+    enum Step {
+        BEFORE_UPDATE,
+        /** Also before {@code execute}, which may turn out to be an update. */
+        BEFORE_QUERY,
+        /** Follows only {@link #BEFORE_QUERY}, as does the next. */
+        WAS_UPDATE,
+        WAS_QUERY,
+        /** The application gets a way to write unobserved: the driver's own objects, or an updatable result set. */
+        EXPOSED;
+
+        boolean isUpdate() {
+            return this == BEFORE_UPDATE || this == WAS_UPDATE;
+        }
     }
 
-    /** Calls a method of a connection. If that makes a statement, it is watched. */
+    /** Observes the steps, and may reject one. */
+    @FunctionalInterface
+    interface Watcher {
+        void on(Step step) throws SQLException;
+    }
+
+    /** Calls a method of a connection, and watches the statement that it may return. */
     static @Nullable Object forward(
             Object shown, Connection to, Method method, @Nullable Object @Nullable [] given, Watcher watcher)
             throws Throwable {
+        if (method.getName().equals("unwrap")
+                || (given != null && Arrays.asList(given).contains(ResultSet.CONCUR_UPDATABLE))) {
+            watcher.on(Step.EXPOSED);
+        }
         Object result = call(to, shown, method, given);
         return result instanceof Statement made
-                ? proxy(method.getReturnType(), new WatchedStatement(shown, made, sql(given, ""), watcher))
+                ? proxy(method.getReturnType(), new WatchedStatement(shown, made, watcher))
                 : result;
     }
 
@@ -38,27 +60,22 @@ record WatchedStatement(Object shown, Statement statement, String sql, Watcher w
 
     @Override
     public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] given) throws Throwable {
-        String name = method.getName();
-        if (name.equals("getConnection")) {
-            return shown;
-        }
-        if (name.startsWith("execute")) {
-            watcher.executing(
-                    name.equals("executeQuery") && isRead(sql(given, sql).stripLeading()));
+        switch (method.getName()) {
+            case "getConnection" -> {
+                return shown;
+            }
+            case "execute", "executeQuery" -> {
+                watcher.on(Step.BEFORE_QUERY);
+                Object result = call(statement, self, method, given);
+                watcher.on(Boolean.FALSE.equals(result) ? Step.WAS_UPDATE : Step.WAS_QUERY);
+                return result;
+            }
+            case "executeUpdate", "executeLargeUpdate", "executeBatch", "executeLargeBatch" ->
+                watcher.on(Step.BEFORE_UPDATE);
+            case "unwrap" -> watcher.on(Step.EXPOSED);
+            default -> {}
         }
         return call(statement, self, method, given);
-    }
-
-    private static String sql(@Nullable Object @Nullable [] given, String otherwise) {
-        return given != null && given.length > 0 && given[0] instanceof String text ? text : otherwise;
-    }
-
-    private static boolean isRead(String sql) {
-        return begins(sql, "select") || begins(sql, "values") || begins(sql, "show");
-    }
-
-    private static boolean begins(String sql, String word) {
-        return sql.regionMatches(true, 0, word, 0, word.length());
     }
 
     private static @Nullable Object call(Object target, Object self, Method method, @Nullable Object @Nullable [] given)

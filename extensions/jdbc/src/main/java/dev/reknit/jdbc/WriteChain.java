@@ -44,6 +44,9 @@ final class WriteChain {
     /** Guarded by {@link #turn}. */
     private @Nullable Write pending;
 
+    /** The predecessor of the current write, the same for all attempts. Guarded by {@link #turn}. */
+    private LastWrite checked;
+
     /** Guarded by this. */
     private @Nullable Cancellable probe;
 
@@ -63,7 +66,8 @@ final class WriteChain {
         this.leases = leases;
         this.database = leases.database();
         this.place = place;
-        this.last = new LastWrite(lease, 0, 0, 0, 0);
+        this.last = LastWrite.of(lease);
+        this.checked = last;
     }
 
     LastWrite last() {
@@ -127,7 +131,8 @@ final class WriteChain {
         try {
             checkAvailable();
             try {
-                last = write.commit(database, last);
+                checked = last;
+                commit(write, database);
             } catch (IOException | RuntimeException e) {
                 pending = write;
                 suspend(e);
@@ -136,6 +141,18 @@ final class WriteChain {
         } finally {
             turn.release();
         }
+    }
+
+    private void commit(Write write, Database in) throws IOException {
+        LastWrite next = write.commit(in, checked);
+        synchronized (this) {
+            last = last.carried().equals(checked.carried()) ? next : next.withCarried(last.carried());
+        }
+    }
+
+    /** Makes later writes depend on a piece that a transaction of the application has committed. */
+    synchronized void carried(LastWrite.Piece piece) {
+        last = last.withCarried(piece);
     }
 
     /** Reads from a server that has all writes so far. Missing rows would read as zeros. */
@@ -230,10 +247,11 @@ final class WriteChain {
             return;
         }
         try {
+            checked = pending != null ? checked : last;
             // Without a pending write, an empty one proves that the server is writable.
             Write write = pending != null ? pending : transaction(connection -> {});
             pending = write;
-            last = write.commit(database.once(limitMillis), last);
+            commit(write, database.once(limitMillis));
             pending = null;
             synchronized (this) {
                 outage = null;

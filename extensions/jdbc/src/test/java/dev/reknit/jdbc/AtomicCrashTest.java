@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.Durability;
-import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.Store;
@@ -15,17 +14,13 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
@@ -72,7 +67,7 @@ class AtomicCrashTest {
     private final class Machine implements AutoCloseable {
         final SimulatedDisk disk = new SimulatedDisk();
         final DataSource database = newDatabase();
-        final Function<DataSource, Decisions> decisions;
+        final Defect defect;
         Wire wire = new Wire(database);
         long acknowledged;
 
@@ -81,8 +76,8 @@ class AtomicCrashTest {
 
         int recoveryMessages;
 
-        Machine(Function<DataSource, Decisions> decisions) {
-            this.decisions = decisions;
+        Machine(Defect defect) {
+            this.defect = defect;
             Program.createLedger(database);
         }
 
@@ -102,7 +97,8 @@ class AtomicCrashTest {
             AtomicReference<Program> running = new AtomicReference<>();
             try {
                 DataSource pool = managed ? Narayana.enlisting(wire) : wire;
-                Program program = new Program(endingWith(Folder.class, disk.open()), pool, decisions.apply(pool));
+                Program program =
+                        new Program(endingWith(Folder.class, disk.open()), defect.on(pool), defect.in(database));
                 running.set(program);
                 boolean doubted = !program.events.of(AtomicEvent.Settled.class).isEmpty();
                 recoveryOperations = doubted ? disk.operations() : 0;
@@ -198,19 +194,19 @@ class AtomicCrashTest {
         }
     }
 
-    private void tryAll(Function<DataSource, Decisions> decisions, int step, End... ends) {
-        Machine whole = new Machine(decisions);
+    private void tryAll(Defect defect, int step, End... ends) {
+        Machine whole = new Machine(defect);
         assertThat(whole.run()).isNull();
         int messages = whole.wire.messages();
         for (End end : ends) {
             int moments = end == End.AT_A_FILE ? whole.disk.operations() : messages;
             for (int at = 1 + end.ordinal() % step; at <= moments; at += step) {
-                Machine once = crash(decisions, new Moment(end, at));
+                Machine once = crash(defect, new Moment(end, at));
                 for (End again : List.of(End.AT_A_FILE, End.BEFORE_A_MESSAGE, End.BEHIND_A_MESSAGE)) {
                     int ofRecovery = again == End.AT_A_FILE ? once.recoveryOperations : once.recoveryMessages;
                     for (int second = 1; second <= ofRecovery; second++) {
                         if (SLOW || (again == end && second == ofRecovery - at % 3)) {
-                            crash(decisions, new Moment(end, at), new Moment(again, second));
+                            crash(defect, new Moment(end, at), new Moment(again, second));
                         }
                     }
                 }
@@ -222,9 +218,9 @@ class AtomicCrashTest {
 
     private record Moment(End end, int at) {}
 
-    private Machine crash(Function<DataSource, Decisions> decisions, Moment... moments) {
+    private Machine crash(Defect defect, Moment... moments) {
         crashes++;
-        try (Machine machine = new Machine(decisions)) {
+        try (Machine machine = new Machine(defect)) {
             for (Moment each : moments) {
                 machine.begin(each.end(), each.at());
                 Throwable unused = machine.run();
@@ -240,12 +236,12 @@ class AtomicCrashTest {
     @Test
     void programWithATransactionManager_leavesNoHalf() {
         managed = true;
-        tryAll(Decisions::new, SLOW ? 1 : 2 * step(), End.values());
+        tryAll(Defect.NONE, SLOW ? 1 : 2 * step(), End.values());
     }
 
     @Test
     void programThatEndsAtAnyMoment_leavesNoHalf() {
-        tryAll(Decisions::new, step(), End.values());
+        tryAll(Defect.NONE, step(), End.values());
     }
 
     /**
@@ -253,9 +249,9 @@ class AtomicCrashTest {
      *
      * @param hasRow whether it stands before its commit, or before it writes that it decides
      */
-    private void recoverDuringACommit(Function<DataSource, Decisions> decisions, boolean hasRow) throws Exception {
-        Machine machine = new Machine(decisions);
-        Program first = new Program(machine.disk.open(), machine.wire, new Decisions(machine.wire));
+    private void recoverDuringACommit(Defect defect, boolean hasRow) throws Exception {
+        Machine machine = new Machine(defect);
+        Program first = new Program(machine.disk.open(), machine.wire);
         first.pay(1);
         int before = machine.wire.messages();
         first.pay(1);
@@ -268,7 +264,7 @@ class AtomicCrashTest {
             next.set(CompletableFuture.supplyAsync(
                     () -> {
                         Program recovering =
-                                new Program(machine.disk.open(), machine.database, decisions.apply(machine.database));
+                                new Program(machine.disk.open(), machine.database, defect.in(machine.database));
                         try {
                             return recovering.till.balance();
                         } finally {
@@ -277,10 +273,8 @@ class AtomicCrashTest {
                     },
                     task -> new Thread(task).start()));
             try {
-                long unused = next.get()
-                        .get(
-                                hasRow && !(decisions.apply(machine.database) instanceof LooksOnly) ? 300 : 60_000,
-                                TimeUnit.MILLISECONDS);
+                long unused =
+                        next.get().get(hasRow && defect != Defect.DOES_NOT_WAIT ? 300 : 60_000, TimeUnit.MILLISECONDS);
             } catch (InterruptedException | ExecutionException | TimeoutException waits) {
                 // As it should.
             }
@@ -298,94 +292,38 @@ class AtomicCrashTest {
 
     @Test
     void commitThatIsUnderWay_isWaitedFor() throws Exception {
-        recoverDuringACommit(Decisions::new, true);
+        recoverDuringACommit(Defect.NONE, true);
     }
 
     @Test
     void commitThatComesAfterTheRecovery_isBlocked() throws Exception {
-        recoverDuringACommit(Decisions::new, false);
+        recoverDuringACommit(Defect.NONE, false);
     }
 
     @Test
     void defect_thatDeletesTheAbortRowEarly_isFound() {
-        Function<DataSource, Decisions> hasty = database -> new Decisions(database) {
-            @Override
-            boolean isKept(UUID unit) {
-                boolean is = super.isKept(unit);
-                Program.run(database, "delete from reknit_decision where not kept and id = '" + unit + "'");
-                return is;
-            }
-        };
-        assertThatThrownBy(() -> recoverDuringACommit(hasty, false))
+        assertThatThrownBy(() -> recoverDuringACommit(Defect.DELETES_THE_ABORT_ROW, false))
                 .hasMessageContaining("the object has what the rows have");
-    }
-
-    /** Looks for the row, and does not keep the transaction from committing later. */
-    private static final class LooksOnly extends Decisions {
-        private final DataSource database;
-
-        LooksOnly(DataSource database) {
-            super(database);
-            this.database = database;
-        }
-
-        @Override
-        boolean isKept(UUID unit) {
-            try (Connection connection = database.getConnection();
-                    Statement statement = connection.createStatement();
-                    ResultSet rows =
-                            statement.executeQuery("select 1 from reknit_decision where id = '" + unit + "'")) {
-                return rows.next();
-            } catch (SQLException e) {
-                throw new IllegalStateException(e);
-            }
-        }
     }
 
     @Test
     void defect_thatDoesNotWaitForACommit_isFound() {
-        assertThatThrownBy(() -> recoverDuringACommit(LooksOnly::new, true))
+        assertThatThrownBy(() -> recoverDuringACommit(Defect.DOES_NOT_WAIT, true))
                 .hasMessageContaining("the object has what the rows have");
-    }
-
-    /** Commits before the objects are prepared. */
-    private static final class TooEarly extends Decisions {
-        TooEarly(DataSource database) {
-            super(database);
-        }
-
-        @Override
-        List<Finished> write(Connection connection, AtomicUnit unit, int stores) throws SQLException {
-            List<Finished> deleted = super.write(connection, unit, stores);
-            connection.commit();
-            return deleted;
-        }
-    }
-
-    /** Takes what it does not know of for failed. */
-    private static final class NeverAsks extends Decisions {
-        NeverAsks(DataSource database) {
-            super(database);
-        }
-
-        @Override
-        boolean isKept(UUID unit) {
-            return false;
-        }
     }
 
     @Test
     void defect_thatDecidesTooEarly_isFound() {
         assumeTrue(SLOW); // It takes many crashes.
         outlivesDisk = true;
-        assertThatThrownBy(() -> tryAll(TooEarly::new, 1, End.AT_A_FILE))
+        assertThatThrownBy(() -> tryAll(Defect.COMMITS_EARLY, 1, End.AT_A_FILE))
                 .hasMessageContaining("the object has what the rows have");
     }
 
     @Test
     void defect_thatDoesNotAsk_isFound() {
         assumeTrue(SLOW || getClass() == AtomicCrashTest.class); // It is the same on each database.
-        assertThatThrownBy(() -> tryAll(NeverAsks::new, 1, End.BEHIND_A_MESSAGE))
+        assertThatThrownBy(() -> tryAll(Defect.NEVER_ASKS, 1, End.BEHIND_A_MESSAGE))
                 .hasMessageContaining("the object has what the rows have");
     }
 }

@@ -428,7 +428,7 @@ class AtomicDataSourceTest {
             connection.setAutoCommit(false);
             wire.cutAt(wire.messages() + 1, false);
             assertThatThrownBy(() -> Program.run(connection, "select 1")).isInstanceOf(SQLException.class);
-            assertThatThrownBy(() -> program.pay(1)).hasMessageContaining("has lost its connection");
+            assertThatThrownBy(() -> program.pay(1)).hasMessageContaining("cannot join the surrounding transaction");
         }
         assertBoth(0);
     }
@@ -452,7 +452,7 @@ class AtomicDataSourceTest {
                     program.enter(5);
                     lose.run();
                 })))
-                .hasStackTraceContaining("has not happened, since it has lost its lock");
+                .hasStackTraceContaining("was rolled back, because it has lost its lock");
         wire.before(wire.messages() + 3, lose); // the commit
         assertThatThrownBy(() -> locked.run(() -> program.pay(1)))
                 .isInstanceOf(LockedException.class)
@@ -468,7 +468,7 @@ class AtomicDataSourceTest {
         program.pay(1);
         wire.cutAt(wire.messages() + 3, true);
         assertThatThrownBy(() -> program.till.atomically(() -> program.enter(1)))
-                .hasMessageContaining("It is not known whether");
+                .hasMessageContaining("is unknown");
         assertThat(Program.sum(raw)).isEqualTo(2);
     }
 
@@ -481,7 +481,7 @@ class AtomicDataSourceTest {
         wire.cutAt(wire.messages() + each, false);
         assertThatThrownBy(() -> program.till.atomically(() -> pay(1)))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("has not happened");
+                .hasMessageContaining("was rolled back");
         program.till.atomically(() -> pay(1));
         wire.cutAt(wire.messages() + each, true);
         program.till.atomically(() -> pay(1));
@@ -544,11 +544,11 @@ class AtomicDataSourceTest {
         wire.endAt(wire.messages() + each); // the commit
         assertThatThrownBy(() -> program.till.atomically(() -> pay(1)))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("It is not known whether DurableTill.atomically(Runnable) has happened");
+                .hasMessageContaining("The outcome of DurableTill.atomically(Runnable) is unknown");
         assertThatThrownBy(() -> program.till.deposit(1)).hasMessageContaining("it is not known whether");
         disk.crash(0);
         program.vanish();
-        assertThatThrownBy(this::begin).hasStackTraceContaining("Cannot connect");
+        assertThatThrownBy(this::begin).hasStackTraceContaining("Cannot look up");
         disk.crash(0);
         wire.setDown(false);
         program = begin();

@@ -19,7 +19,7 @@ class JdbcStoreContractTest {
     static final FolderStoreSettings ENCRYPTED_AND_COMPRESSED =
             PLAIN.withKeys(new OneKey()).withCompression(true);
 
-    private static final class OneKey implements KeyProvider {
+    static final class OneKey implements KeyProvider {
         @Override
         public String currentId() {
             return "one";

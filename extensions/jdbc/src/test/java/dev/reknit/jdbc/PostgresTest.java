@@ -212,15 +212,24 @@ class PostgresTest {
         JdbcTemplate rows = new JdbcTemplate(database);
         String count = "select count(*) from reknit_decision where id <> 'database'";
         try (Connection old = database.getConnection()) {
-            assertThat(new Decisions(database).isKept(UUID.randomUUID())).isFalse();
+            assertThat(Decisions.borrow(database, 30_000)
+                            .<Boolean>execute((own, again) ->
+                                    DecisionTable.setUp(own, true).resolve(own, UUID.randomUUID())))
+                    .isFalse();
             rows.update("update reknit_decision set written = written - 60000"); // Without the margin for clocks.
-            new Decisions(database).prepare();
+            startAndUse(database);
             assertThat(rows.queryForObject(count, int.class)).isOne();
         }
         // The server takes a moment to end a session.
         for (int starts = 0; rows.queryForObject(count, int.class) > 0; starts++) {
             assertThat(starts).isLessThan(100);
-            new Decisions(database).prepare();
+            startAndUse(database);
+        }
+    }
+
+    private static void startAndUse(DataSource database) {
+        try (Program program = new Program(new SimulatedDisk().open(), database)) {
+            program.till.atomically(() -> Program.run(program.database, "select 1"));
         }
     }
 
@@ -237,7 +246,7 @@ class PostgresTest {
                         program.enter(2);
                         assertThatThrownBy(() -> program.enter(1000)).hasMessageContaining("constraint");
                     }))
-                    .hasMessageContaining("has not happened");
+                    .hasMessageContaining("was rolled back");
         }
         assertThat(Program.sum(database)).isOne();
     }

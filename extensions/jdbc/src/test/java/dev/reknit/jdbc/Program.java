@@ -6,11 +6,15 @@ import dev.reknit.Locked;
 import dev.reknit.LockedException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.atomic.Decider;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
+import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.VirtualTime;
@@ -18,6 +22,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 /** A program that keeps the same sum in a durable object and in a database, from its start to its end. */
@@ -35,18 +41,26 @@ final class Program implements AutoCloseable {
 
     /** @param folder where its objects are */
     Program(Folder folder, DataSource database) {
-        this(folder, database, new Decisions(database));
+        this(folder, database, null);
     }
 
-    Program(Folder folder, DataSource database, Decisions decisions) {
+    /** @param defect alters how recovery asks for outcomes; null for none */
+    Program(Folder folder, DataSource database, UnaryOperator<Decider> defect) {
+        this(() -> FolderStore.open(folder, SMALL), database, defect);
+    }
+
+    Program(Supplier<Store> store, DataSource database, UnaryOperator<Decider> defect) {
         VirtualTime time = VirtualTime.autoAdvancing();
         environment = new Environment(time, time, null);
         environment.add(events);
         bound = environment.bind();
         boolean begun = false;
         try {
-            Stores.of(environment).bind("default", FolderStore.open(folder, SMALL));
-            this.database = AtomicDataSource.of(database, decisions);
+            Stores.of(environment).bind("default", store.get());
+            if (defect != null) {
+                Deciders.of(environment).add(new Defective(database, defect));
+            }
+            this.database = AtomicDataSource.of(database);
             till = WovenClasses.make(Till.class, "DurableTill");
             begun = true;
         } finally {
@@ -54,6 +68,18 @@ final class Program implements AutoCloseable {
                 Stores.of(environment).close();
                 bound.close();
             }
+        }
+    }
+
+    private record Defective(DataSource database, UnaryOperator<Decider> defect) implements Deciders.Source {
+        @Override
+        public OuterTransaction current() {
+            return null;
+        }
+
+        @Override
+        public Decider find(String name) {
+            return defect.apply(Decisions.search(database, name, 30_000));
         }
     }
 

@@ -13,4 +13,7 @@ public interface Till {
 
     /** What is there; does not wait for anybody. */
     long balance();
+
+    /** Constructs a till with another account. */
+    Till other(String owner);
 }

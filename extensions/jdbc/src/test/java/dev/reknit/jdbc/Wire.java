@@ -9,6 +9,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 
@@ -27,6 +28,7 @@ final class Wire implements DataSource {
     private volatile Runnable atEnd = () -> {};
     private volatile Runnable before = () -> {};
     private volatile int beforeMessage;
+    private final AtomicReference<Runnable> beforeCommit = new AtomicReference<>(() -> {});
 
     Wire(DataSource database) {
         this.database = database;
@@ -71,6 +73,11 @@ final class Wire implements DataSource {
         beforeMessage = message;
     }
 
+    /** Runs a task once, when the next commit is counted but not yet sent. */
+    void beforeCommit(Runnable task) {
+        beforeCommit.set(task);
+    }
+
     /** From now on, or not any more, no message gets through. */
     void setDown(boolean is) {
         down = is;
@@ -102,6 +109,9 @@ final class Wire implements DataSource {
             boolean isMessage =
                     method.getName().startsWith("execute") || method.getName().equals("commit");
             int message = isMessage ? messages.incrementAndGet() : 0;
+            if (method.getName().equals("commit")) {
+                beforeCommit.getAndSet(() -> {}).run();
+            }
             if (isMessage && message == beforeMessage) {
                 before.run();
             }

@@ -5,7 +5,20 @@ import dev.reknit.jdbc.Till;
 
 /** Has one durable account. */
 public final class DurableTill implements Till {
-    private final Account account = new Account("till");
+    private final Account account;
+
+    public DurableTill() {
+        this("till");
+    }
+
+    private DurableTill(String owner) {
+        account = new Account(owner);
+    }
+
+    @Override
+    public Till other(String owner) {
+        return new DurableTill(owner);
+    }
 
     @Override
     @Atomic(lockTimeout = 1)

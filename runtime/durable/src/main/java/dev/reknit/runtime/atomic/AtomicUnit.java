@@ -122,12 +122,14 @@ public final class AtomicUnit extends HeldLocks {
      */
     public void enter() {
         if (halfway != null) {
-            throw new RefusedCallException(
-                    halfway + " has failed in this transaction after it had changed the database. What it did is"
-                            + " still there, so nothing more can be done in it. Let the transaction roll back, and begin it anew: @Retry belongs on"
-                            + " the method that begins it");
+            throw new RefusedCallException(halfway
+                    + " has failed in this transaction after it had changed rows, so the transaction can only end."
+                    + " Roll it back and begin again: @Retry belongs on the method that begins it");
         }
         calls++;
+        if (outer != null) {
+            outer.enterCall();
+        }
     }
 
     /**
@@ -137,6 +139,9 @@ public final class AtomicUnit extends HeldLocks {
      */
     public void leave() {
         calls--;
+        if (outer != null) {
+            outer.leaveCall();
+        }
         if (calls == 0 && outer != null) {
             outer.returned();
         }
@@ -197,16 +202,58 @@ public final class AtomicUnit extends HeldLocks {
         return outer == null ? 0 : outer.changes();
     }
 
+    /**
+     * Rolls back the statements of a nested call that has failed.
+     *
+     * @param changesBefore {@link #outerChanges} at its start
+     * @return false if they remain in the transaction
+     * @hidden Internal; not part of the API.
+     */
+    public boolean rollBackStatements(long changesBefore) {
+        if (outer != null && outer.changes() == changesBefore) {
+            outer.rollBackQueries();
+        }
+        return outerChanges() == changesBefore;
+    }
+
+    /**
+     * Lets another transaction decide, because the present one has only read.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void replaceOuter(OuterTransaction writer) {
+        outer = writer;
+    }
+
+    /**
+     * Returns the number of running atomic calls.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public int depth() {
+        return calls;
+    }
+
+    /**
+     * Returns whether it has ended with an unknown outcome.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public boolean isInDoubt() {
+        return doubt != null;
+    }
+
     private void beginOuter() {
         if (rollbackOnly != null) {
-            throw new RefusedCallException(site + " was taken back: " + rollbackOnly);
+            throw new RefusedCallException(site + " was rolled back: " + rollbackOnly);
         }
         if (outer != null) {
             if (halfway != null && calls > 0) {
                 throw new RefusedCallException(
-                        site + " was taken back: " + halfway + " had failed within it after it had changed the"
+                        site + " was rolled back: " + halfway + " had failed within it after it had changed the"
                                 + " database, and that was caught. Let the exception pass");
             }
+            outer = outer.elect(this);
             id = participants.isEmpty() ? NONE : UUID.randomUUID();
             if (outer.begin(this, participants)) {
                 participants.add(0, outer);
@@ -262,7 +309,11 @@ public final class AtomicUnit extends HeldLocks {
             unsafe = null;
         } catch (RuntimeException unknown) {
             doubt = unknown;
-            others().forEach(each -> each.doubt(this));
+            if (!(others().get(0) instanceof LogParticipant first)) {
+                others().forEach(each -> each.doubt(this));
+            } else if (first.resolveLater(this, decides(), others())) {
+                throw unknown;
+            }
             return;
         }
         others().forEach(each -> each.finish(this));

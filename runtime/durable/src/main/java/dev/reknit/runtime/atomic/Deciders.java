@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What decides atomic units in an environment, besides the stores. Safe for use by several threads.
+ * The databases that decide atomic units in an environment. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -15,7 +15,38 @@ public final class Deciders {
     /** How the names of transactions begin, and those of stores do not. */
     public static final String PREFIX = "transaction in ";
 
-    private final List<Decider> all = new CopyOnWriteArrayList<>();
+    private final List<Source> all = new CopyOnWriteArrayList<>();
+
+    /**
+     * A data source, which may route to several databases.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public interface Source {
+        /** As {@link Decider#current}. */
+        @Nullable
+        OuterTransaction current();
+
+        /**
+         * Returns the database that {@linkplain Decider#knows knows} a name; null if it has none.
+         *
+         * @throws StoreException if one cannot be asked
+         */
+        @Nullable
+        Decider find(String name);
+    }
+
+    private record Single(Decider decider) implements Source {
+        @Override
+        public @Nullable OuterTransaction current() {
+            return decider.current();
+        }
+
+        @Override
+        public @Nullable Decider find(String name) {
+            return decider.knows(name) ? decider : null;
+        }
+    }
 
     private Deciders() {}
 
@@ -24,20 +55,32 @@ public final class Deciders {
         return environment.part(Deciders.class, own -> new Deciders());
     }
 
-    /** Adds one. */
+    /** Adds a single database. */
     public void add(Decider decider) {
-        all.add(decider);
+        all.add(new Single(decider));
     }
 
-    /** The transaction that this thread has begun; null if there is none. */
+    /** Adds a data source. */
+    public void add(Source source) {
+        all.add(source);
+    }
+
+    /** Returns the number of data sources. */
+    public int size() {
+        return all.size();
+    }
+
+    /** Returns the transaction that this thread has begun, preferring one that has written; null if there is none. */
     public @Nullable OuterTransaction current() {
-        for (Decider each : all) {
+        OuterTransaction first = null;
+        for (Source each : all) {
             OuterTransaction current = each.current();
-            if (current != null) {
+            if (current != null && current.changes() > 0) {
                 return current;
             }
+            first = first == null ? current : first;
         }
-        return null;
+        return first;
     }
 
     /**
@@ -51,10 +94,11 @@ public final class Deciders {
             return null;
         }
         StoreException unreachable = null;
-        for (Decider each : all) {
+        for (Source each : all) {
             try {
-                if (each.knows(name)) {
-                    return each;
+                Decider found = each.find(name);
+                if (found != null) {
+                    return found;
                 }
             } catch (StoreException failure) {
                 unreachable = failure;
@@ -64,8 +108,8 @@ public final class Deciders {
                 ? unreachable
                 : new StoreException(
                         "A " + name
-                                + " decides what became of an atomic method, and that database is not known yet. Connect to it by"
-                                + " an AtomicDataSource that is created before the first durable object",
+                                + " decides the outcome of an atomic call, and no AtomicDataSource leads to that database."
+                                + " Pass its pool to AtomicDataSource.of before the first durable object is constructed",
                         null);
     }
 }

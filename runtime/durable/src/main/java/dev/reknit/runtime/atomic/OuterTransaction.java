@@ -9,11 +9,29 @@ import java.util.List;
  * @hidden Internal; not part of the API.
  */
 public interface OuterTransaction extends Participant {
-    /** How often something was changed in it so far. */
+    /** Counts the writes so far that can only be rolled back with the whole transaction. */
     long changes();
 
     /** It began before the atomic call, and is to end the unit when it ends itself. */
     void attach(PendingUnit unit);
+
+    /** An atomic call begins that can fail without ending the unit. */
+    default void enterCall() {}
+
+    /** That call has failed without {@link #changes}: rolls back its other statements, or counts them as a change. */
+    default void rollBackQueries() {}
+
+    /** That call has ended. */
+    default void leaveCall() {}
+
+    /**
+     * Returns the transaction that is to decide, if the unit has used several databases.
+     *
+     * @throws RuntimeException as {@link #begin}
+     */
+    default OuterTransaction elect(AtomicUnit unit) {
+        return this;
+    }
 
     /** The outermost atomic call within it has returned or thrown. Not called if it belongs to that call. */
     void returned();

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.atomic;
 
-/** The program has rolled back the transaction of an atomic unit, so what the unit has changed is taken back, too. */
+/** The application has rolled back the transaction of an atomic unit, so its objects are rolled back too. */
 public final class RolledBackException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

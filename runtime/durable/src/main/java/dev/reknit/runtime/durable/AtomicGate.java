@@ -159,7 +159,7 @@ public final class AtomicGate {
                 scope.failed(failure);
                 return;
             }
-            if (unit.outerChanges() == outerChangesBefore) {
+            if (unit.rollBackStatements(outerChangesBefore)) {
                 scope.failed(failure);
             } else {
                 unit.failedHalfway(site);

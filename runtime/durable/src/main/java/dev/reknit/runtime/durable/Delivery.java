@@ -85,7 +85,7 @@ public final class Delivery<T> {
     }
 
     /** Starts delivering, unless a delay is running. */
-    void begin() {
+    public void begin() {
         if (!paused && !due.getAndSet(true)) {
             thread.execute(this::run);
         }
@@ -195,6 +195,7 @@ public final class Delivery<T> {
             owner.lock().unlock();
         }
         if (next != null) {
+            owner.store().store().checkAvailable();
             owner.store().store().awaitDurable(position);
         }
         return next;

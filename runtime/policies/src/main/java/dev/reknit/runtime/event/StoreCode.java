@@ -40,6 +40,11 @@ public enum StoreCode implements Condition {
     QUORUM_MEMBER_UNAVAILABLE(WARN, "quorum member unavailable", "reason", ""),
     QUORUM_MEMBER_AVAILABLE(INFO, "quorum member available again", "", ""),
     DATABASE_RETRYING(WARN, "database operation failed, retrying", "reason failure", ""),
+    DATABASE_TRANSACTIONS_LOST(
+            ERROR,
+            "database has lost committed transactions of atomic calls",
+            "transactions methods",
+            "restart, reconcile rows and objects, and fail over only to synchronous standbys"),
     DATABASE_DECISION_TABLE_MISSING(
             ERROR,
             "transaction decision table could not be created",

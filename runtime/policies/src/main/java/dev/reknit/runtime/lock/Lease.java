@@ -1,5 +1,6 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.LockedException;
 import dev.reknit.runtime.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,6 +110,19 @@ public final class Lease {
     /** Why this thread may write nothing more: a lock that it was given is another's by now, or may be. Null if all is well. */
     public static @Nullable String lost() {
         return lost((name, token) -> token);
+    }
+
+    /**
+     * Fences the commit of a transaction.
+     *
+     * @throws LockedException if this thread has lost a lease
+     * @hidden Internal; not part of the API.
+     */
+    public static void checkBeforeCommit() {
+        String lost = lost();
+        if (lost != null) {
+            throw new LockedException("Locked", "The transaction is rolled back: " + lost + ". Retry it", null);
+        }
     }
 
     /** What keeps the highest token of each lease. */

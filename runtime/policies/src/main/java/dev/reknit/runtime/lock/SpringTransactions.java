@@ -40,6 +40,8 @@ record SpringTransactions(Method isActual, Method isSynchronized, Method registe
         return Proxy.newProxyInstance(types[0].getClassLoader(), types, (self, method, given) -> {
             if (method.getName().equals("afterCompletion")) {
                 task.run();
+            } else if (method.getName().equals("beforeCommit")) {
+                Lease.checkBeforeCommit();
             }
             if (method.isDefault()) {
                 return InvocationHandler.invokeDefault(self, method, given);

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.timeout;
 
+import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
 import java.util.concurrent.CompletionStage;
@@ -35,13 +37,21 @@ final class InterruptLayer implements Layer {
             long left = policy.watch().leftNanos(held);
             if (!policy.watch().leave(held)) {
                 policy.watch().leaveLate(held);
-                if (run.failure() != null || !policy.keepsLateResults()) {
+                if (!outcomeCounts()) {
                     throw policy.timedOut(run);
                 }
             }
             policy.inTime(run, left);
         }
         return PASS;
+    }
+
+    /** A timeout must not hide that the call has taken effect, or may have: it would be retried. */
+    private boolean outcomeCounts() {
+        Throwable failure = run.failure();
+        return failure == null
+                ? policy.keepsLateResults()
+                : FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class);
     }
 
     @Override

@@ -126,6 +126,12 @@ public final class FolderStore implements Store {
         return log.maxRecordBytes();
     }
 
+    /** @hidden Internal; not part of the API. */
+    @Override
+    public @Nullable LogTail tail(long position) {
+        return log.tail(position);
+    }
+
     @Override
     public void read(long from, RecordReader reader) {
         log.read(from, reader);

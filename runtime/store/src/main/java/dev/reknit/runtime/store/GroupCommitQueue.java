@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class GroupCommitQueue {
 
     private Batch other;
 
+    /** The first record that the writer has not taken charge of. Those before {@link #filling} are staged. */
+    private long untaken;
+
     /** How long the writer may wait, by {@link System#nanoTime} minus {@link #origin}; 0: not at all. */
     private long due = NEVER;
 
@@ -71,6 +75,7 @@ final class GroupCommitQueue {
         this.other = other;
         this.mostBytes = mostBytes;
         this.unmarked = unmarked;
+        this.untaken = next;
         one.begin(next);
     }
 
@@ -139,7 +144,7 @@ final class GroupCommitQueue {
                 throw new IllegalArgumentException("position " + sequence
                         + "; allowed: up to the last that was appended, " + (filling.next() - 1));
             }
-            if (sequence >= filling.first()) {
+            if (sequence >= untaken) {
                 hastenBy(delayOfAwaited(delayNanos));
             } else {
                 awaitedBefore++;
@@ -153,8 +158,21 @@ final class GroupCommitQueue {
     void hasten(long sequence) {
         lock();
         try {
-            if (sequence >= filling.first() && sequence < filling.next()) {
+            if (sequence >= untaken && sequence < filling.next()) {
                 hastenBy(0);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Offers the waiting records for staging. The writer still wakes when they are due, possibly to an empty batch. */
+    void offer(Predicate<Batch> staging) {
+        lock();
+        try {
+            if (!closed && !filling.isEmpty() && staging.test(filling)) {
+                filling.begin(filling.next());
+                room.signalAll();
             }
         } finally {
             lock.unlock();
@@ -187,13 +205,14 @@ final class GroupCommitQueue {
             while (!isDue() && !closed) {
                 park();
             }
-            if (filling.isEmpty()) {
+            if (filling.next() == untaken) {
                 return null;
             }
             Batch taken = filling;
             filling = other;
             other = taken;
             filling.begin(taken.next());
+            untaken = taken.next();
             due = NEVER;
             urgent = false;
             delay = NEVER;

@@ -198,6 +198,12 @@ public final class Log implements AutoCloseable {
         return folder instanceof RemoteFolder remote ? remote.outage() : null;
     }
 
+    /** As {@link Store#tail}. */
+    @Nullable
+    LogTail tail(long position) {
+        return writer.tail(position);
+    }
+
     /** As {@link Store#hasten}. */
     void hasten(long position) {
         if (waiters.safe() < position) {

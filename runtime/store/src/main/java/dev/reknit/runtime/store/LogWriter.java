@@ -29,6 +29,9 @@ final class LogWriter implements Runnable {
 
     private final Runnable rousing = this::rouse;
 
+    /** Null unless the folder is remote. */
+    private final @Nullable StagedRecords staged;
+
     private Segment segment;
     private @Nullable CompletableFuture<DataFile> prepared;
     private long written;
@@ -64,6 +67,7 @@ final class LogWriter implements Runnable {
         this.waiters = waiters;
         this.preparation = preparation;
         this.born = born;
+        this.staged = folder instanceof ResumingFolder ? new StagedRecords(segment, waiters) : null;
     }
 
     /** Writes until the log is closed or fails. */
@@ -71,7 +75,11 @@ final class LogWriter implements Runnable {
     public void run() {
         try {
             for (Batch batch = pending.take(); batch != null; batch = pending.take()) {
-                commit(batch);
+                if (staged == null) {
+                    commit(batch);
+                } else {
+                    commitAfter(staged, batch);
+                }
                 prepareNext();
             }
         } catch (IOException | RuntimeException | Error e) {
@@ -80,6 +88,33 @@ final class LogWriter implements Runnable {
             waiters.end();
             close();
         }
+    }
+
+    private void commitAfter(StagedRecords earlier, Batch batch) throws IOException {
+        boolean isStaged = batch.isEmpty() || (!turning && earlier.add(batch));
+        LogTail tail = earlier.tail();
+        if (tail != null) {
+            segment.write(tail);
+            written = tail.position();
+            force();
+            pending.written(forceNanos);
+            tail.committed(() -> {});
+        }
+        if (!isStaged) {
+            commit(batch);
+            earlier.continueIn(segment);
+        }
+    }
+
+    /** As {@link Store#tail}. For any thread. */
+    @Nullable
+    LogTail tail(long position) {
+        if (staged == null || failure != null) {
+            return null;
+        }
+        pending.offer(batch -> !turning && staged.add(batch));
+        LogTail tail = staged.tail();
+        return tail != null && tail.position() >= position ? tail : null;
     }
 
     /** Usually one write and one force; another for each segment that the batch goes over into. */

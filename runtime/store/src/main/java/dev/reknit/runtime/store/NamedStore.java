@@ -6,6 +6,7 @@ import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.lock.Lease;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A store as those see it who use it by its name: what becomes of them when it ends is decided here. */
 final class NamedStore extends ForwardingStore {
@@ -78,6 +79,11 @@ final class NamedStore extends ForwardingStore {
                 ended(e);
             }
         }
+    }
+
+    @Override
+    public @Nullable LogTail tail(long position) {
+        return store.tail(position);
     }
 
     @Override

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The segment that is written to. For the writer alone. */
+/** The segment that is written to. For the writer, and for {@link StagedRecords} under its lock. */
 final class Segment implements AutoCloseable {
     private final String name;
     private final DataFile file;
@@ -44,6 +44,18 @@ final class Segment implements AutoCloseable {
         }
         file.write(end, records);
         end += length;
+    }
+
+    /** Encrypts records in place and assigns them the next bytes, without writing them. */
+    void reserve(ByteBuffer records) {
+        end += records.remaining();
+        if (cipher != null) {
+            cipher.encrypt(records);
+        }
+    }
+
+    void write(LogTail reserved) throws IOException {
+        file.write(reserved.offset(), ByteBuffer.wrap(reserved.bytes()));
     }
 
     void force(Runnable ending) throws IOException {

@@ -56,6 +56,16 @@ public interface Store extends AutoCloseable {
     /** Begins to make a record safe, if that was put off, for somebody who has something else to do before {@link #awaitDurable}. Never waits or fails. */
     default void hasten(long position) {}
 
+    /**
+     * Returns the bytes that make the log durable up to a position, for a caller that commits them to {@link #files}
+     * itself; null if it has to {@link #awaitDurable}. A wrapper that adds to durability must not forward this.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default @Nullable LogTail tail(long position) {
+        return null;
+    }
+
     /** The position of the last record that is safe; 0 if there is none. All before it are safe, too. */
     long durable();
 

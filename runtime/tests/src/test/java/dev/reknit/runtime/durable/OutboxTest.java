@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.RecoveryEvent;
@@ -21,7 +22,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -40,10 +40,6 @@ class OutboxTest {
     @Checkpointed(name = "letters")
     static final class Letters extends Shelf {
         private final Outbox<String> letters;
-
-        /** Is copied by each call, if there is one. */
-        @Nullable
-        StringBuilder draft;
 
         Letters(Outbox.Handler<String> handler) {
             super("main");
@@ -142,20 +138,42 @@ class OutboxTest {
         assertThat(told).isEmpty();
     }
 
+    @Checkpointed(name = "drafts", journal = JournalMode.CALLS)
+    static final class Drafts {
+        private final Outbox<String> letters;
+
+        /** Is copied by each call, so that replay cannot compare it. */
+        private final StringBuilder draft = new StringBuilder();
+
+        Drafts(Outbox.Handler<String> handler) {
+            letters = new Outbox<>(handler, 1);
+        }
+
+        @Journaled
+        void write() {
+            List.of("good", "bad 0", "bad 1").forEach(letters::add);
+        }
+    }
+
     @Test
-    void notesOfDeliveries_areNotNamedAsCallsOfTheProgram() throws Exception {
+    void commandLogging_replaysOutcomes_withoutReportingThemAsCalls() {
         World world = new World(disk);
-        Letters letters = new Letters(tell);
-        letters.draft = new StringBuilder();
-        letters.write("one", false);
-        assertThat(told(1)).containsExactly("one");
-        awaitEmpty(letters);
+        Drafts drafts = new Drafts(this::rejectBad);
+        drafts.write();
+        Objects.requireNonNull(drafts.letters.delivery()).await();
+        assertThat(drafts.letters.drop(drafts.letters.deadLetters().get(0).id()))
+                .isTrue();
         world.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World next = new World(disk)) {
-            assertThat(new Letters(tell).draft).isEmpty();
+            Drafts recovered = new Drafts(tell);
+            assertThat(recovered.draft).isEmpty();
+            assertThat(recovered.letters.deadLetters())
+                    .extracting(Outbox.DeadLetter::message)
+                    .containsExactly("bad 1");
+            assertThat(next.events(RecoveryEvent.Diverged.class)).isEmpty();
             assertThat(next.events(RecoveryEvent.Uncompared.class))
                     .extracting(RecoveryEvent.Uncompared::method)
-                    .containsExactly("Letters.write(String,boolean)");
+                    .containsExactly("Drafts.write()");
         }
     }
 

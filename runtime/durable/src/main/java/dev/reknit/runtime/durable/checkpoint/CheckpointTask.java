@@ -167,12 +167,7 @@ public final class CheckpointTask {
     }
 
     private IllegalStateException notReady() {
-        String why = switch (durable.state()) {
-            case WAITING -> DurableObject.NOT_RECOVERED;
-            case FAILED -> DurableObject.FAILED;
-            default -> durable.ending();
-        };
-        return new IllegalStateException("No checkpoint of " + durable + " is written: " + why);
+        return new IllegalStateException("No checkpoint of " + durable + " is written: " + durable.ending());
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.commit;
 import dev.reknit.Durability;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.changes.UnsavedState;
@@ -16,6 +17,7 @@ import dev.reknit.runtime.journal.UnitRecord.Kind;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * logs the changes, followed by a record that prepares or decides them. For the thread of the unit, which holds the
  * locks of the objects.
  */
-final class StoreParticipant implements Participant {
+final class StoreParticipant implements LogParticipant {
     private final DurableStore store;
     private final List<DurableObject> objects = new ArrayList<>(2);
     private final Commit commit;
@@ -36,6 +38,9 @@ final class StoreParticipant implements Participant {
 
     /** Where that is. */
     private long position;
+
+    /** Whether the deciding transaction commits its records. */
+    private boolean isCarried;
 
     StoreParticipant(DurableStore store) {
         this.store = store;
@@ -68,13 +73,33 @@ final class StoreParticipant implements Participant {
             checkShared(unit);
         }
         write(unit, Kind.PREPARED, List.of(decides.name()));
-        if (decides instanceof OuterTransaction) {
-            store.store().hasten(position); // The database writes its row meanwhile.
-        }
+    }
+
+    @Override
+    public Store log() {
+        return store.store();
+    }
+
+    @Override
+    public long position() {
+        return position;
+    }
+
+    @Override
+    public void commitsWithDecision() {
+        isCarried = true;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return store.isClosed() || store.store().failure() != null;
     }
 
     @Override
     public void awaitPrepared(AtomicUnit unit) {
+        if (isCarried) {
+            return;
+        }
         try {
             store.store().awaitDurable(position);
         } catch (StoreException unsafe) {
@@ -98,6 +123,7 @@ final class StoreParticipant implements Participant {
         commit.encode();
         objects.forEach(each -> checkShared(unit, each));
         try {
+            store.store().checkAvailable();
             objects.forEach(DurableObject::saveReferred);
             if (stores.isEmpty()) {
                 position = commit.append(0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
@@ -161,7 +187,7 @@ final class StoreParticipant implements Participant {
     }
 
     /** Without that, the store that decides is asked when this one is opened. The outcome stands, even if a lock was lost since. */
-    private void tell(Kind kind) {
+    void tell(Kind kind) {
         if (written != null) {
             UnitRecord outcome = written.as(kind);
             try {
@@ -183,9 +209,24 @@ final class StoreParticipant implements Participant {
     @Override
     public void doubt(AtomicUnit unit) {
         for (DurableObject each : objects) {
-            each.doubt("it is not known whether " + unit
-                    + " is kept, since the store that decides has ended. Start the program again, which asks it");
+            each.doubt(
+                    "it is not known whether " + unit
+                            + " is kept, since the deciding store or database did not answer. Restart the application to resolve it");
         }
+    }
+
+    @Override
+    public boolean resolveLater(AtomicUnit unit, Participant decides, List<Participant> prepared) {
+        return InDoubtUnit.suspend(unit, decides, prepared);
+    }
+
+    List<DurableObject> objects() {
+        return objects;
+    }
+
+    /** Forgets the encoded changes, without recording an outcome. */
+    void abandon() {
+        commit.abandon();
     }
 
     @Override

@@ -77,7 +77,11 @@ public final class TransactionUnit implements PendingUnit {
         try {
             commit.run();
         } catch (Throwable failure) {
-            meters.rolledBack();
+            if (unit.isInDoubt()) {
+                meters.inDoubt();
+            } else {
+                meters.rolledBack();
+            }
             throw failure;
         }
         try {

@@ -64,7 +64,10 @@ public final class UnitChanges implements ChangedObjects {
         List<DurableObject> changed = new ArrayList<>(found.locked);
         changed.retainAll(found.changed);
         for (DurableObject each : changed) {
-            each.checkSaved(unit);
+            if (each.state() != DurableObject.State.READY) {
+                throw new IllegalStateException(
+                        unit + " was taken back: it has changed " + each + ", which is not saved: " + each.ending());
+            }
             unit.join(new StoreParticipant(each.store())).add(each);
         }
         if (found.anyPart) {

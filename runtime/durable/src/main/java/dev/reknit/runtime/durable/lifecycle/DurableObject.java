@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.Checkpointed;
-import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Delivery;
 import dev.reknit.runtime.durable.Identity;
@@ -15,6 +14,7 @@ import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.Triggers;
 import dev.reknit.runtime.durable.commands.CommandJournal;
 import dev.reknit.runtime.durable.commit.EarlyReads;
+import dev.reknit.runtime.durable.commit.InDoubtUnit;
 import dev.reknit.runtime.durable.commit.RedoJournal;
 import dev.reknit.runtime.durable.commit.ReferredObjects;
 import dev.reknit.runtime.durable.commit.TakenBackParts;
@@ -139,6 +139,8 @@ public final class DurableObject implements JournalOwner {
         WAITING,
         /** It is as it was saved, and what changes from now on is saved. */
         READY,
+        /** It rejects changes until an {@link InDoubtUnit} is resolved. */
+        IN_DOUBT,
         /** Its saved state could not be recovered; nothing is saved, so that what there is stays. */
         FAILED,
         /** It was released, or its store was closed. */
@@ -356,19 +358,6 @@ public final class DurableObject implements JournalOwner {
 
     // ---- atomic units
 
-    /**
-     * An atomic unit has changed it.
-     *
-     * @throws IllegalStateException if it is not saved
-     */
-    public void checkSaved(AtomicUnit unit) {
-        if (state != State.READY) {
-            String why = state == State.WAITING ? NOT_RECOVERED : state == State.FAILED ? FAILED : ending;
-            throw new IllegalStateException(
-                    unit + " was taken back: it has changed " + this + ", which is not saved: " + why);
-        }
-    }
-
     /** The unit is in the log. */
     public void changedByUnit() {
         measures.changed();
@@ -380,6 +369,15 @@ public final class DurableObject implements JournalOwner {
     public void doubt(String why) {
         fence(why);
         end(why);
+    }
+
+    /** Suspends it for a reason, or resumes it for null. The caller holds its lock. */
+    public synchronized void setInDoubt(@Nullable String why) {
+        if (state == (why == null ? State.IN_DOUBT : State.READY)) {
+            state = why == null ? State.READY : State.IN_DOUBT;
+            ending = why == null ? "" : why;
+            fence(why);
+        }
     }
 
     /** Something was written outside of calls. Called by any thread. */
@@ -553,6 +551,7 @@ public final class DurableObject implements JournalOwner {
         List<Delivery<?>> deliveries = Delivery.of(this);
         deliveries.forEach(Delivery::await);
         fence(why);
+        InDoubtUnit.checkReleasable(this);
         try {
             if (state == State.READY
                     && (hold.isHolding()
@@ -676,9 +675,9 @@ public final class DurableObject implements JournalOwner {
                 && store.claims().alive(identity) == this;
     }
 
-    /** Why it is closed, as a clause. */
+    /** Returns why it is not ready, as a clause. */
     public String ending() {
-        return ending;
+        return state == State.WAITING ? NOT_RECOVERED : state == State.FAILED ? FAILED : ending;
     }
 
     @Override

@@ -407,6 +407,10 @@ public final class DurableStore implements Viewed {
         environment.publish(code.at(store, values));
     }
 
+    public boolean isClosed() {
+        return closed;
+    }
+
     /** Keeps the store from being closed because nobody uses it. */
     DurableStore enter() {
         users.incrementAndGet();

@@ -16,6 +16,8 @@ public final class ObjectOrigin {
     private final boolean byContainer;
     private boolean inUnit;
 
+    private boolean rolledBack;
+
     /** Whether it was constructed because a recovered object refers to it. */
     private volatile boolean forAnother;
 
@@ -90,6 +92,17 @@ public final class ObjectOrigin {
 
     /** Frees the identity after that unit has failed, so that a retry can construct the object again. */
     void constructedInVain() {
+        rolledBack = true;
+        if (durable.state() != DurableObject.State.IN_DOUBT) {
+            resolved();
+        }
+    }
+
+    /** Does so only once the log has the outcome of the unit. */
+    public void resolved() {
+        if (!rolledBack) {
+            return;
+        }
         durable.doubt(durable + " was constructed by an atomic method that failed; construct it again");
         durable.store().claims().leave(durable);
     }

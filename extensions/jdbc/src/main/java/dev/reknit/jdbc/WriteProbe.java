@@ -1,0 +1,47 @@
+package dev.reknit.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Asks the database whether the current transaction has written. Row locks count as writes. Immutable.
+ *
+ * @param baseline MySQL's session counters at the start of the transaction; empty if they were not read
+ */
+record WriteProbe(List<String> baseline) {
+    /** For a transaction whose start was not observed. */
+    static final WriteProbe LATE = new WriteProbe(List.of());
+
+    private static final String COUNTERS =
+            "show session status where variable_name in ('Handler_write', 'Handler_update', 'Handler_delete')";
+
+    enum Answer {
+        WROTE,
+        ONLY_READ,
+        UNKNOWN
+    }
+
+    /** Creates a probe before the first statement of a transaction. Costs a round trip on MySQL. */
+    static WriteProbe atStart(Connection connection) throws SQLException {
+        return Dialect.of(connection) == Dialect.MYSQL ? new WriteProbe(Sql.run(connection, COUNTERS)) : LATE;
+    }
+
+    /** @throws SQLException also if a failed statement has aborted the transaction */
+    Answer ask(Connection connection) throws SQLException {
+        return switch (Dialect.of(connection)) {
+            case POSTGRESQL -> isAssigned(connection, "txid_current_if_assigned()");
+            case H2 -> isAssigned(connection, "transaction_id()");
+            case MYSQL -> {
+                if (baseline.isEmpty()) {
+                    yield Answer.UNKNOWN;
+                }
+                yield baseline.equals(Sql.run(connection, COUNTERS)) ? Answer.ONLY_READ : Answer.WROTE;
+            }
+        };
+    }
+
+    private static Answer isAssigned(Connection connection, String id) throws SQLException {
+        return Sql.run(connection, "select 1 where " + id + " is not null").isEmpty() ? Answer.ONLY_READ : Answer.WROTE;
+    }
+}

@@ -1,0 +1,1 @@
+create table ledger (amount bigint not null);

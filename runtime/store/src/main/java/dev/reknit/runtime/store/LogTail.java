@@ -1,0 +1,53 @@
+package dev.reknit.runtime.store;
+
+/**
+ * The bytes of a log that are not durable yet, for a caller that writes them to a {@link RemoteFolder} in a transaction
+ * of its own. Tails may overlap, and have the same bytes where they do. If the transaction fails, nothing needs to be
+ * done: the log writes them itself. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class LogTail {
+    private final StagedRecords staged;
+    private final String file;
+    private final long offset;
+    private final byte[] bytes;
+    private final long position;
+
+    LogTail(StagedRecords staged, String file, long offset, byte[] bytes, long position) {
+        this.staged = staged;
+        this.file = file;
+        this.offset = offset;
+        this.bytes = bytes;
+        this.position = position;
+    }
+
+    /** Returns the name of the segment. */
+    public String file() {
+        return file;
+    }
+
+    /** Returns where the bytes belong in the segment. All before it is durable. */
+    public long offset() {
+        return offset;
+    }
+
+    /** Returns the bytes, which the caller must not change. */
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    /** Returns the position of the last record. */
+    public long position() {
+        return position;
+    }
+
+    /**
+     * Acknowledges the records.
+     *
+     * @param ifFirst runs before that, unless another write has made them all durable already; must not block
+     */
+    public void committed(Runnable ifFirst) {
+        staged.committed(this, ifFirst);
+    }
+}

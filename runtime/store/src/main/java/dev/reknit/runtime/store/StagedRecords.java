@@ -1,0 +1,66 @@
+package dev.reknit.runtime.store;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of a remote log that have their final bytes and place in the current segment, but are not durable yet.
+ * The log's writer and the transactions of callers all write them as a {@link LogTail}; the first commit counts. Nobody
+ * waits for anybody's I/O, so a slow transaction does not hold up the log.
+ *
+ * <p>Only the batch that directly follows can be staged. So while the writer has taken a batch and writes it the
+ * ordinary way, as it does to begin a segment, callers leave the segment alone. Thread-safe.
+ */
+final class StagedRecords {
+    /** Bounds what concurrent transactions write twice. */
+    private static final int MAX_BYTES = 256 << 10;
+
+    private final Waiters waiters;
+    private Segment segment;
+    private byte[] bytes = {};
+
+    /** The position of the last record that is staged or durable. */
+    private long last;
+
+    StagedRecords(Segment segment, Waiters waiters) {
+        this.segment = segment;
+        this.waiters = waiters;
+        this.last = waiters.safe();
+    }
+
+    /** Adds all records of a batch; false if they are not next, or do not fit. */
+    synchronized boolean add(Batch batch) {
+        if (batch.first() != last + 1 || batch.bytes() > Math.min(segment.room(), MAX_BYTES - bytes.length)) {
+            return false;
+        }
+        batch.beginWriting();
+        ByteBuffer records = batch.cut(segment.room());
+        segment.reserve(records);
+        int before = bytes.length;
+        bytes = Arrays.copyOf(bytes, before + records.remaining());
+        records.get(bytes, before, bytes.length - before);
+        last = batch.written();
+        return true;
+    }
+
+    /** Returns null if nothing is staged. */
+    synchronized @Nullable LogTail tail() {
+        return bytes.length == 0 ? null : new LogTail(this, segment.name(), segment.end() - bytes.length, bytes, last);
+    }
+
+    synchronized void committed(LogTail tail, Runnable ifFirst) {
+        if (tail.position() > waiters.safe()) {
+            ifFirst.run();
+            int left = (int) (segment.end() - tail.offset() - tail.bytes().length);
+            bytes = Arrays.copyOfRange(bytes, bytes.length - left, bytes.length);
+            waiters.safeUpTo(tail.position());
+        }
+    }
+
+    /** Continues after a batch that the writer has made durable without staging it. */
+    synchronized void continueIn(Segment current) {
+        segment = current;
+        last = waiters.safe();
+    }
+}
