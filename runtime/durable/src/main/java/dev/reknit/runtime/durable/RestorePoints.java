@@ -75,7 +75,7 @@ public final class RestorePoints {
     }
 
     /**
-     * Takes an object back to what was saved of it at the end of a millisecond: the checkpoint before, on which the journaled calls up to then are run again.
+     * Takes an object back to what was saved of it at the end of a millisecond: the checkpoint before, and the log up to then.
      *
      * @throws StoreException as {@link #restore(Object, RestorePoint)}
      */

@@ -14,7 +14,7 @@ public sealed interface RecoveryEvent extends Event {
      *
      * @param object what it is known by
      * @param checkpoint the number of the checkpoint that it began with; 0 for none
-     * @param entries how many journaled calls were run again
+     * @param entries how many journaled calls were applied or replayed
      * @param diverged after how many of them something else had been done than at first
      * @param tookNanos how long it took, in nanoseconds
      */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Strategy;
@@ -89,7 +90,7 @@ class RestorePointsTest {
         }
     }
 
-    @Checkpointed(name = "desk")
+    @Checkpointed(name = "desk", journal = JournalMode.CALLS)
     static final class Desk {
         static volatile boolean broken;
         private final List<String> letters = new ArrayList<>();

@@ -62,9 +62,12 @@ public final class RedoJournal implements EffectLogging, CallJournal {
         JournaledMethod method = call.method();
         durable.unsaved().collect(log, from);
         try {
-            lastCallChanged = write(0, method.label(), call.storedArguments());
+            lastCallChanged = write(0, method.label(), call.storedArguments(), true);
         } catch (StoreException unwritten) {
             throw durable.log().notMade(method, unwritten);
+        } catch (VirtualMachineError exhausted) {
+            durable.unsaved().renewed(); // The call is rolled back, but the log may have its record.
+            throw exhausted;
         }
         if (lastCallChanged) {
             durable.unsaved().changedByCall(false);
@@ -111,7 +114,7 @@ public final class RedoJournal implements EffectLogging, CallJournal {
 
     @Override
     public void flush() {
-        boolean unused = write(0, Commit.NONE, Commit.NONE);
+        boolean unused = write(0, Commit.NONE, Commit.NONE, false);
     }
 
     /** Returns whether the log has to have all that the next checkpoint file has, so that it can replace that file. */
@@ -122,26 +125,26 @@ public final class RedoJournal implements EffectLogging, CallJournal {
 
     /** Commits all changes before a checkpoint file is encoded; returns the position of that file. */
     public long flushForFile() {
-        flush();
+        boolean unused = write(0, Commit.NONE, Commit.NONE, true);
         StoredCheckpoint previous = durable.base();
         long head = durable.unsaved().baseline().position();
         if (head != durable.log().last()
                 || (previous != null && previous.position() >= head)
                 || durable.store().store().isArchived()) {
-            boolean unused = write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE);
+            unused = write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, true);
         }
         return durable.log().last();
     }
 
     /** Returns false if there was no need for a record. */
-    private boolean write(int flags, byte[] label, byte[] arguments) {
+    private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
         try {
             commit.encode();
             if (flags == 0 && arguments.length == 0 && commit.isEmpty()) {
                 commit.skip();
                 return false;
             }
-            if (label.length > 0) {
+            if (savesReferred) {
                 durable.saveReferred();
             }
             long unused = commit.append(flags, label, arguments);
