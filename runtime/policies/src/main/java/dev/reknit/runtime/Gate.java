@@ -471,7 +471,8 @@ public final class Gate {
             if (taken != null && tickets != null) {
                 taken.leave(tickets, self, arguments);
             }
-            if (failure instanceof Detour) {
+            // The first test spares loading a class at the end of the stack.
+            if (!(failure instanceof StackOverflowError) && failure instanceof Detour) {
                 throw outOfSpace;
             }
             return null;
