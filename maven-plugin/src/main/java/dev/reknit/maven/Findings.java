@@ -101,13 +101,16 @@ final class Findings {
 
     /** A file that does not concern Reknit. */
     void plain(String name, BasicFileAttributes file, InheritedAnnotations heritage) {
-        files.put(name, WeaveState.Entry.of(file, false, List.of(), Set.of(), heritage));
+        files.put(name, WeaveState.Entry.of(file, false, false, List.of(), Set.of(), heritage));
         copyIfElsewhere(name);
     }
 
     private void enter(
             String name, BasicFileAttributes file, InheritedAnnotations heritage, boolean woven, ClassReport report) {
-        files.put(name, WeaveState.Entry.of(file, woven, report.problems(), report.rules(), heritage));
+        files.put(
+                name,
+                WeaveState.Entry.of(
+                        file, woven, !report.declared().isEmpty(), report.problems(), report.rules(), heritage));
         fresh.put(name, report);
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * state, and costs one full pass.
  */
 final class StateFile {
-    private static final int FORM = 0x524B5736; // "RKW6"
+    private static final int FORM = 0x524B5737; // "RKW7"
 
     private StateFile() {}
 
@@ -42,6 +42,7 @@ final class StateFile {
                         new WeaveState.Entry(
                                 in.readLong(),
                                 in.readLong(),
+                                in.readBoolean(),
                                 in.readBoolean(),
                                 readProblems(in),
                                 readTexts(in),
@@ -67,6 +68,7 @@ final class StateFile {
             out.writeLong(each.getValue().size());
             out.writeLong(each.getValue().modified());
             out.writeBoolean(each.getValue().woven());
+            out.writeBoolean(each.getValue().declares());
             writeProblems(each.getValue().problems(), out);
             writeTexts(each.getValue().rules(), out);
             out.writeUTF(each.getValue().heritage().kin());

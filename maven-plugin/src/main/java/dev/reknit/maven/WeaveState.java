@@ -30,6 +30,7 @@ record WeaveState(String version, String configuration, String rules, String own
      * @param size in bytes
      * @param modified nanoseconds since 1970
      * @param woven whether it is a woven class
+     * @param declares whether it is an interface that declares policies
      * @param problems what is wrong with its annotations; some are not seen in a woven class any more
      * @param rules the places of the rules that selected a method in it
      * @param heritage what it inherits, which may change though the file does not
@@ -38,21 +39,23 @@ record WeaveState(String version, String configuration, String rules, String own
             long size,
             long modified,
             boolean woven,
+            boolean declares,
             List<Problem> problems,
             Set<String> rules,
             InheritedAnnotations heritage) {
         static Entry of(
                 BasicFileAttributes file,
                 boolean woven,
+                boolean declares,
                 List<Problem> problems,
                 Set<String> rules,
                 InheritedAnnotations heritage) {
-            return new Entry(file.size(), modified(file), woven, problems, rules, heritage);
+            return new Entry(file.size(), modified(file), woven, declares, problems, rules, heritage);
         }
 
         /** The same, of a file that was written since. */
         Entry writtenAs(BasicFileAttributes file) {
-            return of(file, woven, problems, rules, heritage);
+            return of(file, woven, declares, problems, rules, heritage);
         }
 
         /** Whether a file is as it was left. */
@@ -62,7 +65,7 @@ record WeaveState(String version, String configuration, String rules, String own
 
         /** Whether it belongs in the report. */
         boolean isReported() {
-            return woven || !problems.isEmpty();
+            return woven || declares || !problems.isEmpty();
         }
 
         private static long modified(BasicFileAttributes file) {

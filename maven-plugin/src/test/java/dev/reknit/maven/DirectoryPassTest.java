@@ -60,6 +60,11 @@ class DirectoryPassTest {
 
     static final class Plain {}
 
+    interface Client {
+        @Retry
+        void run();
+    }
+
     @Retry(jitter = 0)
     static class Base {
         void run() {}
@@ -166,6 +171,14 @@ class DirectoryPassTest {
         assertThat(findings.classesUnchanged()).isEqualTo(2);
         assertThat(names(report)).containsExactly(Guarded.class.getName());
         assertThat(state).isEqualTo(before);
+    }
+
+    @Test
+    void annotatedInterface_staysInTheReport() throws IOException {
+        compile(Client.class);
+        look();
+        look();
+        assertThat(names(report)).contains(Client.class.getName());
     }
 
     @Test

@@ -22,12 +22,13 @@ class StateFileTest {
             Map.of(
                     "it/Plain.class",
                     new WeaveState.Entry(
-                            7, 8, false, List.of(), Set.of(), new InheritedAnnotations("it/Base", "@Retry")),
+                            7, 8, false, true, List.of(), Set.of(), new InheritedAnnotations("it/Base", "@Retry")),
                     "it/Guarded.class",
                     new WeaveState.Entry(
                             Long.MAX_VALUE,
                             -1,
                             true,
+                            false,
                             List.of(
                                     new Problem(Problem.Severity.ERROR, "it.Ä", "", "Retry", null, null, "wrong"),
                                     new Problem(
