@@ -15,6 +15,7 @@
         <spring-boot.version>3.5.7</spring-boot.version>
         <spring-cloud.version>2025.0.0</spring-cloud.version>
         <junit.version>5.12.2</junit.version>
+        <logback.version>1.5.20</logback.version>
         <starter.tests>${project.basedir}/../../extensions/spring-boot/src/test</starter.tests>
     </properties>
 
