@@ -1,6 +1,6 @@
 package dev.reknit.jdbc;
 
-import dev.reknit.runtime.internal.IdleSweep;
+import dev.reknit.runtime.lock.IdleSweep;
 import dev.reknit.runtime.lock.LeaseStore;
 import java.io.IOException;
 import java.sql.Connection;

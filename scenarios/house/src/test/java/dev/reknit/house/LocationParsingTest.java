@@ -17,7 +17,7 @@ class LocationParsingTest {
     /** Each conversion outside the parser, by class and first argument. */
     private static final String EXEMPT = """
             # Constants and defaults.
-            FolderLeaseStore Path.of System.getProperty
+            DefaultLocation Path.of System.getProperty
             Inputs Path.of ClassPathFiles.NAME
             ReportCommand Path.of RuleFile.NAME
             RuleFiles new File RuleFile.NAME
@@ -40,7 +40,7 @@ class LocationParsingTest {
             # Stored data, and names inside a backup or database.
             FileNames Path.of URI.create
             FileNames Path.of text
-            JdbcFolderView new File pieces
+            JdbcFolderView new File row
             Values File::new
             Values URI::create
             """;

@@ -26,7 +26,7 @@ class SettingsTest {
             "@Parameter(?:\\(([^)]*)\\))?(?:\\s*@SuppressWarnings[^\\n]*)?\\s*private (?:@Nullable )?[\\w<>]+ (\\w+)");
     private static final Pattern VALUE = Pattern.compile("(?:property|defaultValue) = \"(reknit\\.\\w+|true|false)\"");
     private static final Pattern JOINED = Pattern.compile("\"\\s*\\+\\s*\"");
-    private static final Pattern WORD = Pattern.compile("String [A-Z]+ = \"(\\w+)\"");
+    private static final Pattern WORD = Pattern.compile("String [A-Z_]+ = \"(\\w+)\"");
     private static final Pattern OPTIONS = Pattern.compile("ALLOWED = \"([^\"]+)\"");
 
     /** What each store knows, besides the words of its kind. */
@@ -74,13 +74,14 @@ class SettingsTest {
         Set<String> folder = new TreeSet<>(OF_ALL_STORES);
         folder.addAll(new FolderStoreProvider().words());
         Set<String> database = new TreeSet<>(FolderStoreSettings.WORDS);
-        WORD.matcher(text("extensions/jdbc/src/main/java/dev/reknit/jdbc/JdbcStoreProvider.java"))
+        WORD.matcher(text("extensions/jdbc/src/main/java/dev/reknit/jdbc/JdbcStoreProvider.java")
+                        + text("extensions/jdbc/src/main/java/dev/reknit/jdbc/ConnectionSettings.java"))
                 .results()
                 .forEach(each -> database.add(each.group(1)));
         assertThat(database).contains("url");
         assertThat(firstCells("docs/configuration.md", "| word | meaning |"))
                 .containsExactlyInAnyOrderElementsOf(folder);
-        assertThat(firstCells("docs/database.md", "| word | meaning |"))
+        assertThat(firstCells("docs/database.md", "| property | default | meaning |"))
                 .containsAll(database)
                 .isSubsetOf(
                         Stream.concat(database.stream(), OF_ALL_STORES.stream()).toList());

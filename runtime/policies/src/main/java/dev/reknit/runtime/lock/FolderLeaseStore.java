@@ -1,6 +1,5 @@
 package dev.reknit.runtime.lock;
 
-import dev.reknit.runtime.internal.IdleSweep;
 import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.internal.Locations;
 import java.io.IOException;

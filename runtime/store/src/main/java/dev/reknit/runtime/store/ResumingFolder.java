@@ -55,12 +55,12 @@ final class ResumingFolder implements Folder {
 
     @Override
     public DataFile create(String name) throws IOException {
-        return new File(call(() -> folder.create(name)));
+        return new ResumingFile(call(() -> folder.create(name)));
     }
 
     @Override
     public DataFile open(String name) throws IOException {
-        return new File(call(() -> folder.open(name)));
+        return new ResumingFile(call(() -> folder.open(name)));
     }
 
     @Override
@@ -93,10 +93,10 @@ final class ResumingFolder implements Folder {
         return folder.toString();
     }
 
-    private final class File implements DataFile {
+    private final class ResumingFile implements DataFile {
         private final DataFile file;
 
-        File(DataFile file) {
+        ResumingFile(DataFile file) {
             this.file = file;
         }
 

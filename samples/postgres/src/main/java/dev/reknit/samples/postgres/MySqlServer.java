@@ -28,6 +28,7 @@ public final class MySqlServer implements AutoCloseable {
         MySqlServer server = new MySqlServer(
                 "mariadb", Installation.fromDebian("mariadb-server-core", "mariadbd"), "--skip-grant-tables");
         server.process.run(List.of("mkdir", "data"));
+        server.process.run(server.command("--bootstrap"));
         server.start();
         return server;
     }

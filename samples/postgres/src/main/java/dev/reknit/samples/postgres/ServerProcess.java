@@ -46,7 +46,9 @@ final class ServerProcess implements AutoCloseable {
 
     /** Runs a tool to its end. */
     void run(List<String> command) throws IOException, InterruptedException {
-        if (launch(command).waitFor() != 0) {
+        Process tool = launch(command);
+        tool.getOutputStream().close();
+        if (tool.waitFor() != 0) {
             throw failed(command);
         }
     }

@@ -1,4 +1,4 @@
-package dev.reknit.runtime.internal;
+package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
@@ -6,7 +6,11 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Schedules the deletion of idle lock names in the background, only as long as locks are in use. Thread-safe. */
+/**
+ * Schedules the deletion of idle lock names in the background, only as long as locks are in use. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class IdleSweep implements AutoCloseable {
     /** A name that was not acquired for so long may be deleted. */
     public static final long IDLE_MILLIS = 30_000;
@@ -19,7 +23,11 @@ public final class IdleSweep implements AutoCloseable {
     private boolean released;
     private boolean closed;
 
-    /** Deletes the idle names. */
+    /**
+     * Deletes the idle names.
+     *
+     * @hidden Internal; not part of the API.
+     */
     @FunctionalInterface
     public interface Task {
         /** Runs once. */
