@@ -467,7 +467,7 @@ public final class BackupRepository implements AutoCloseable {
                 manifest.origin().host(),
                 manifest.key(),
                 storeId,
-                !backup.equals(manifest.backup()));
+                !backup.source().equals(manifest.backup().source()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.backup;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -16,7 +17,7 @@ final class EntryReader implements Iterator<Entry> {
     private @Nullable Entry next;
 
     EntryReader(List<PieceId> pieces, byte[] rest, PieceReader reader) {
-        in = new DataInputStream(new Pieces(pieces.iterator(), rest, reader));
+        in = new DataInputStream(new BufferedInputStream(new Pieces(pieces.iterator(), rest, reader)));
         next = load();
     }
 
@@ -91,22 +92,6 @@ final class EntryReader implements Iterator<Entry> {
         @Override
         public int read(byte[] into, int from, int length) throws IOException {
             return load() ? bytes.read(into, from, length) : -1;
-        }
-
-        @Override
-        public boolean markSupported() {
-            return true;
-        }
-
-        /** Good for one byte, which is of the piece that is loaded. */
-        @Override
-        public synchronized void mark(int limit) {
-            bytes.mark(limit);
-        }
-
-        @Override
-        public synchronized void reset() {
-            bytes.reset();
         }
     }
 }

@@ -119,11 +119,13 @@ final class FileAttributes {
 
     /** Gives a file its owners where this process may, its permissions and its time. */
     static void restore(Path path, Entry entry) throws IOException {
-        if (UNIX && entry.mode() >= 0) {
-            restoreOwners(path, entry);
-            if (entry.kind() != Entry.Kind.LINK) {
-                Files.setAttribute(path, "unix:mode", entry.mode());
-            }
+        restoreOwners(path, entry);
+        restoreModeAndTime(path, entry);
+    }
+
+    static void restoreModeAndTime(Path path, Entry entry) throws IOException {
+        if (UNIX && entry.mode() >= 0 && entry.kind() != Entry.Kind.LINK) {
+            Files.setAttribute(path, "unix:mode", entry.mode());
         }
         Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 .setTimes(FileTime.from(entry.modified(), TimeUnit.NANOSECONDS), null, null);

@@ -44,7 +44,7 @@ final class FolderRestore {
     private static final long TOLD_BYTES = 1 << 20;
 
     private static final int OTHERS_ENTER = 0001;
-    private static final int BATCH_FILES = 256;
+    private static final int BATCH_FILES = 512;
     private static final long BATCH_BYTES = 64 << 20;
 
     private final Selection selection;
@@ -92,9 +92,20 @@ final class FolderRestore {
         TRUSTED
     }
 
-    private record Open(Path path, Entry entry, Set<Path> names, boolean isNew) {}
+    private record Open(Path path, Entry entry, Set<Path> names, FileAttributes.@Nullable Found created) {
+        boolean isNew() {
+            return created != null;
+        }
 
-    private record Written(FileChannel channel, Path file, Path place) {}
+        /** A new file gets the owners that its new folder got, which saves looking them up. */
+        boolean givesOwnersOf(Entry file) {
+            return created != null
+                    && created.entry().user() == file.user()
+                    && created.entry().group() == file.group();
+        }
+    }
+
+    private record Written(FileChannel channel, Path file, Path place, Entry entry, boolean hasOwners) {}
 
     /** Prepares the restore of a selection. */
     FolderRestore(Selection selection, PieceReader reader, Existing existing, Consumer<BackupProgress> progress) {
@@ -205,6 +216,10 @@ final class FolderRestore {
     private void flush() throws IOException {
         Parallel.map(batch, Parallel.FSYNCS, each -> {
             try (FileChannel channel = each.channel()) {
+                if (!each.hasOwners()) {
+                    FileAttributes.restoreOwners(each.file(), each.entry());
+                }
+                FileAttributes.restoreModeAndTime(each.file(), each.entry());
                 channel.force(true);
             }
             return true;
@@ -327,7 +342,7 @@ final class FolderRestore {
                 }
             }
         }
-        open.push(new Open(place, entry, names, isNew));
+        open.push(new Open(place, entry, names, isNew ? FileAttributes.read(place, "") : null));
     }
 
     /** Deletes the files that the backup does not have. */
@@ -438,7 +453,7 @@ final class FolderRestore {
             if (how == StandardOpenOption.WRITE) {
                 out.truncate(entry.size());
             }
-            FileAttributes.restore(file, entry);
+
         } catch (IOException | RuntimeException e) {
             out.close();
             if (how == StandardOpenOption.CREATE_NEW) {
@@ -446,7 +461,8 @@ final class FolderRestore {
             }
             throw e;
         }
-        batch.add(new Written(out, file, place));
+        batch.add(new Written(
+                out, file, place, entry, !open.isEmpty() && open.element().givesOwnersOf(entry)));
         batchBytes += entry.size();
         if (batch.size() >= BATCH_FILES || batchBytes >= BATCH_BYTES) {
             flush();

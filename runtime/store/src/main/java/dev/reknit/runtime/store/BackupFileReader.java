@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class BackupFileReader implements AutoCloseable {
+    private static final int READ_AHEAD = 256 << 10;
+
     private final String place;
     private final DataFile file;
     private final FileHeader header;
@@ -20,6 +22,9 @@ public final class BackupFileReader implements AutoCloseable {
     private final int salt;
     private final CRC32C scratch = new CRC32C();
     private int lastForm;
+    private ByteBuffer window = ByteBuffer.allocate(0);
+    private long windowStart;
+    private long lastEnd;
 
     private BackupFileReader(String place, DataFile file, FileHeader header, long size, @Nullable KeyProvider keys) {
         this.place = place;
@@ -93,7 +98,7 @@ public final class BackupFileReader implements AutoCloseable {
      */
     public ByteBuffer read(long offset, int bytes) throws IOException {
         ByteBuffer record = ByteBuffer.allocate(bytes);
-        if (bytes < Frame.HEADER || file.read(offset, record) < bytes) {
+        if (bytes < Frame.HEADER || fill(offset, record) < bytes) {
             throw damaged(offset, "the file ends before the record does");
         }
         record.clear();
@@ -108,6 +113,23 @@ public final class BackupFileReader implements AutoCloseable {
         } catch (Contents.AlteredException e) {
             throw damaged(offset, "" + e.getMessage());
         }
+    }
+
+    /** Reads ahead over consecutive small records, because each read of a file costs a switch of threads. */
+    private int fill(long offset, ByteBuffer record) throws IOException {
+        int bytes = record.remaining();
+        boolean follows = offset == lastEnd;
+        lastEnd = offset + bytes;
+        if (offset < windowStart || lastEnd > windowStart + window.position()) {
+            if (!follows || bytes > READ_AHEAD / 4) {
+                return file.read(offset, record);
+            }
+            window = window.capacity() == 0 ? ByteBuffer.allocate(READ_AHEAD) : window.clear();
+            windowStart = offset;
+            bytes = Math.min(bytes, file.read(offset, window));
+        }
+        record.put(window.array(), (int) (offset - windowStart), bytes);
+        return bytes;
     }
 
     /** Whether the record that was read last was compressed by Zstandard. */
