@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
+import dev.reknit.runtime.state.collections.TrackedLinkedHashMap;
 import dev.reknit.runtime.state.collections.TrackedLinkedList;
+import dev.reknit.runtime.state.collections.TrackedTreeMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -13,6 +15,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -92,6 +95,46 @@ class EditsTest {
                 chain.add(merged);
             }
         }
+    }
+
+    /** Long enough to exhaust the slots of the map's index, and to drop edits and the copy, many times. */
+    @Test
+    void randomChangesOfAMapInAccessOrder_keepItsOrder() {
+        Map<Integer, Integer> map = new TrackedLinkedHashMap<>(16, 0.75f, true);
+        for (int round = 1; round <= 5_000; round++) {
+            for (int i = random.nextInt(4); i >= 0; i--) {
+                int key = random.nextInt(300);
+                int value = round;
+                switch (random.nextInt(4)) {
+                    case 0 -> map.remove(key);
+                    case 1 -> map.entrySet().stream().skip(key).findFirst().ifPresent(each -> each.setValue(value));
+                    default -> map.put(key, value);
+                }
+            }
+            assertThat(commit(map)).hasSizeLessThan(160);
+            if (round % 100 == 0) {
+                assertThat(read()).hasToString(map.toString());
+            }
+        }
+    }
+
+    @Test
+    void keyThatIsReplacedByAnEqualOne_isMergedWithoutTheComparator() {
+        Map<String, Integer> map = new TrackedTreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        map.putAll(Map.of("a", 1, "b", 2));
+        commit(map);
+        map.remove("A");
+        map.put("A", 3);
+        map.put("B", 4);
+        Saved saved = new Saved();
+        GraphEncoding encoding = GraphEncoding.forLog(table, saved, false, lock);
+        encoding.changed(map, List.of("a", "A", "B"));
+        encoding.finish();
+        chain.add(saved);
+
+        assertThat(encoding.written()).isEmpty();
+        assertThat(read()).hasToString("{A=3, b=4}");
+        assertThat(Saved.decoding(List.of(Saved.merged(chain))).read(1)).hasToString("{A=3, b=4}");
     }
 
     /** The size check cannot notice these if a collection fails to report them. */

@@ -17,6 +17,9 @@ public final class ArrayLog {
     /** To look for the changes in a longer array would take many times as long as it took to copy it. */
     private static final int MOST_COMPARED = 1 << 12;
 
+    /** Logging and committing one element takes about as long as copying and comparing so many. */
+    private static final int ELEMENT_COST = 256;
+
     private ArrayLog() {}
 
     /** Before {@code array[index] = ...}, of whatever type. */
@@ -40,7 +43,8 @@ public final class ArrayLog {
         if (from < 0 || count <= 0 || count > length - from) {
             return;
         }
-        if (count > 4) {
+        // The hash of a command depends on the kind of entry, and has to stay that of stored commands.
+        if (count > 4 && (count > length / ELEMENT_COST || log.isInRepeatable())) {
             all(array, log);
         } else {
             for (int i = from; i < from + count; i++) {

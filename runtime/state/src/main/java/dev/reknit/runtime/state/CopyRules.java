@@ -44,6 +44,11 @@ public final class CopyRules {
         return key == null || key instanceof String || STABLE.get(key.getClass());
     }
 
+    /** Returns whether every value of a declared type is {@linkplain #isStable stable}. */
+    public static boolean isValueType(Class<?> type) {
+        return isLast(type) && STABLE.get(type);
+    }
+
     /** Whether every field of the application's classes is logged by woven code. */
     private static boolean isTracked(Class<?> type) {
         if (!Tracked.class.isAssignableFrom(type)) {

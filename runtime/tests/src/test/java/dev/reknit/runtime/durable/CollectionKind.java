@@ -59,7 +59,7 @@ enum CollectionKind {
     HASH_SET_OF_OBJECTS(size -> new HashSet<>(), Id::new),
     HASH_MAP_OF_OBJECTS(size -> new HashMap<>(), Id::new),
     HASH_MAP_OF_MIXED_KEYS(size -> new HashMap<>(), n -> n % 5 == 0 ? new Id(n) : "key " + n),
-    HASH_MAP_OF_RECORDS(size -> new HashMap<>(), n -> new Seat("row", n)),
+    HASH_MAP_OF_RECORDS(size -> new HashMap<>(), n -> new Swap(new Seat("a", n), new Seat("b", 0), BigDecimal.ONE)),
     HASH_CONCURRENT_MAP_OF_OBJECTS(size -> new ConcurrentHashMap<>(), Id::new),
     TREE_MAP_OF_RECORDS(size -> new TreeMap<>(), n -> new Seat("row " + n, n / 2)),
     TREE_SET_OF_DECIMALS(size -> new TreeSet<>(), n -> BigDecimal.valueOf(n / 2).setScale(n % 2)),
@@ -103,6 +103,8 @@ enum CollectionKind {
             return Integer.compare(number, other.number);
         }
     }
+
+    record Swap(Seat from, Seat to, BigDecimal fee) {}
 
     CollectionKind(IntFunction<Object> empty) {
         this(empty, n -> "item " + n);

@@ -42,7 +42,6 @@ class CommitCostTest {
                 ".*_ARRAY",
                 "COPY_ON.*",
                 "SYNCHRONIZED_LIST",
-                "LINKED_SET_OF_OBJECTS",
                 "LIST_OF_DUPLICATES",
                 "VECTOR",
                 "CONCURRENT_DEQUE",

@@ -19,7 +19,7 @@ final class Crate {
     @Nullable
     Map<CollectionKind.Id, Box> elementTypes;
 
-    CollectionKind.@Nullable Seat keyType;
+    CollectionKind.@Nullable Swap keyType;
 
     @Atomic
     void fill(CollectionKind with, int size) {

@@ -20,7 +20,7 @@ final class Worksheet {
     @Journaled
     void set(int index, int value) {
         numbers[index] = value;
-        bytes[index] = (byte) value;
+        System.arraycopy(new byte[] {1, 2, 3, 4, 5, (byte) value}, 0, bytes, index, 6);
         names[index] = "n" + value;
         count++;
         share = value / 3.0;

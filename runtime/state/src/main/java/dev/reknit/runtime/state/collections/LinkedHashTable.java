@@ -45,6 +45,11 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         this.table = table;
     }
 
+    @Override
+    boolean keepsItsPlace(Object key) {
+        return KeyTypes.hasIdentityHash(key) || super.keepsItsPlace(key);
+    }
+
     // ---- reading
 
     @Override

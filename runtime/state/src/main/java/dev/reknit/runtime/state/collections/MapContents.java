@@ -25,17 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Both are remembered for good. Used by the threads that the map may be used by.
  */
 abstract class MapContents<K extends @Nullable Object, V extends @Nullable Object> {
-    private static final ClassValue<Boolean> BY_IDENTITY = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            try {
-                return type.getMethod("hashCode").getDeclaringClass() == Object.class
-                        && type.getMethod("equals", Object.class).getDeclaringClass() == Object.class;
-            } catch (NoSuchMethodException | LinkageError unknown) {
-                return false;
-            }
-        }
-    };
 
     /** The class of the key, or value, that was looked at last and needs no care. */
     private @Nullable Class<?> ownKeys;
@@ -43,6 +32,10 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     private @Nullable Class<?> ownValues;
 
     private boolean unstable;
+
+    /** As {@link KeyTypes} explains. */
+    private boolean unstableInCommands;
+
     private boolean foreignKeys;
     private boolean foreignValues;
 
@@ -56,6 +49,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         ownKeys = from.ownKeys;
         ownValues = from.ownValues;
         unstable = from.unstable;
+        unstableInCommands = from.unstableInCommands;
         foreignKeys = from.foreignKeys;
         foreignValues = from.foreignValues;
         guarded = from.guarded;
@@ -115,8 +109,10 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             if (stable && !copied) {
                 ownKeys = key.getClass();
             } else {
-                unstable |= !stable;
-                foreignKeys |= copied;
+                boolean isValue = !stable && KeyTypes.isRecordOfValues(key);
+                unstableInCommands |= isValue;
+                unstable |= !stable && !isValue;
+                foreignKeys |= copied && !isValue;
                 guarded = true;
             }
         }
@@ -124,7 +120,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Whether a key has the same hash for ever. */
     boolean hasStableHash(Object key) {
-        return CopyRules.isStable(key) || BY_IDENTITY.get(key.getClass());
+        return CopyRules.isStable(key) || KeyTypes.hasIdentityHash(key);
     }
 
     final void noteValue(@Nullable Object key, @Nullable Object value) {
@@ -145,7 +141,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
 
     /** Whether a key was put in whose hash may change. */
     final boolean isUnstable() {
-        return unstable;
+        return unstable || (unstableInCommands && UndoLog.repeatable() != null);
     }
 
     /** Whether a value was put in that is copied before it is handed out. */
@@ -226,7 +222,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     private void reach(@Nullable Object object, UndoLog log) {
-        if (unstable) {
+        if (isUnstable()) {
             copy(log);
         } else {
             UndoLog.reach(object, log);
@@ -274,7 +270,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     private void reachKeys(UndoLog log) {
-        if (unstable) {
+        if (isUnstable()) {
             copy(log);
         } else if (foreignKeys) {
             reach(keys(), log);
@@ -283,7 +279,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
     }
 
     private void reachValues(UndoLog log) {
-        if (unstable) {
+        if (isUnstable()) {
             copy(log);
         } else if (foreignValues) {
             reach(values(), log);

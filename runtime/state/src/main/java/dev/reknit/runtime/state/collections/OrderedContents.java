@@ -20,6 +20,9 @@ abstract class OrderedContents<K> extends SpliceSource {
     /** Whether there may be keys whose hash or order can change: everything is copied then. */
     private boolean unstable;
 
+    /** As {@link KeyTypes} explains. */
+    private boolean unstableInCommands;
+
     /** Whether there may be something that is copied before a scope hands it out. */
     private boolean reaching;
 
@@ -60,8 +63,13 @@ abstract class OrderedContents<K> extends SpliceSource {
         reaching = true;
     }
 
+    /** Returns whether the collection finds a key that is not stable in the same place for ever. */
+    boolean keepsItsPlace(Object key) {
+        return KeyTypes.isRecordOfValues(key);
+    }
+
     final boolean isUnstable() {
-        return unstable;
+        return unstable || (unstableInCommands && UndoLog.repeatable() != null);
     }
 
     /** Before a key is put in that may not be there. */
@@ -70,6 +78,12 @@ abstract class OrderedContents<K> extends SpliceSource {
         if (!unstable && key != null && key.getClass() != stable) {
             if (CopyRules.isStable(key)) {
                 stable = key.getClass();
+            } else if (keepsItsPlace(key)) {
+                if (!unstableInCommands && log != null && UndoLog.repeatable() != null) {
+                    log.copy(owner);
+                }
+                unstableInCommands = true;
+                reaching = true;
             } else {
                 if (log != null) {
                     log.copy(owner);
@@ -134,10 +148,11 @@ abstract class OrderedContents<K> extends SpliceSource {
 
     /** Whether a change has to be logged by itself; if not, the whole collection was copied now. */
     final boolean logs(UndoLog log) {
-        if (unstable) {
+        boolean copies = isUnstable();
+        if (copies) {
             log.copy(owner);
         }
-        return !unstable;
+        return !copies;
     }
 
     /** Whether handing out takes more than the object itself. */
