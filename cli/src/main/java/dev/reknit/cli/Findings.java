@@ -10,6 +10,7 @@ import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -19,26 +20,44 @@ import org.jspecify.annotations.Nullable;
  *
  * @param missing checkpoints that the log says are there and that are not
  * @param lost the objects that cannot be recovered
- * @param unknown why the last two are not known; null if they are
+ * @param gaps for each other object whose commits build on a missing checkpoint, a sentence with the remedy
+ * @param unknown why the last three are not known; null if they are
  */
 record Findings(
         Verification verification,
         List<Flaw> missing,
         List<Identity> lost,
+        List<String> gaps,
         @Nullable String unknown) {
     static Findings of(Folder folder, @Nullable KeyProvider keys) {
         Verification verification = Verification.of(folder, keys);
         try (StoreView store = StoreView.of(folder, keys == null ? new GivenKeys(null) : keys)) {
             LostObjects.Findings found = LostObjects.findings(store);
-            return new Findings(verification, unknownTo(verification, found.missing()), found.lost(), null);
+            return new Findings(
+                    verification,
+                    unknownTo(verification, found.missing()),
+                    found.lost(),
+                    gaps(store, found.lost()),
+                    null);
         } catch (CannotException | StoreException unreadable) {
-            return new Findings(verification, List.of(), List.of(), unreadable.getMessage());
+            return new Findings(verification, List.of(), List.of(), List.of(), unreadable.getMessage());
         } catch (RuntimeException nonsense) {
             if (verification.isDamaged()) {
-                return new Findings(verification, List.of(), List.of(), "what is left does not fit together");
+                return new Findings(
+                        verification, List.of(), List.of(), List.of(), "what is left does not fit together");
             }
             throw nonsense;
         }
+    }
+
+    private static List<String> gaps(StoreView store, List<Identity> lost) {
+        Map<Identity, Long> gaps = ObjectState.reader(store, PointInTime.NEWEST).gaps();
+        lost.forEach(gaps::remove);
+        return gaps.entrySet().stream()
+                .map(each -> Texts.object(each.getKey()) + ": the commit at position " + each.getValue()
+                        + " builds on a missing checkpoint. Restore that, or lose the changes since with"
+                        + " reknit.store.<name>.giveUp = " + each.getValue())
+                .toList();
     }
 
     /** A checkpoint that is there and cannot be told for one is a flaw already. */
@@ -48,7 +67,7 @@ record Findings(
     }
 
     boolean isDamaged() {
-        return verification.isDamaged() || !missing.isEmpty() || !lost.isEmpty();
+        return verification.isDamaged() || !missing.isEmpty() || !lost.isEmpty() || !gaps.isEmpty();
     }
 
     /** What is damaged, missing or lost, in words. */
@@ -60,6 +79,7 @@ record Findings(
                 .forEach(damage::add);
         missing.stream().map(Findings::text).forEach(damage::add);
         lost.forEach(each -> damage.add(Texts.object(each) + " cannot be recovered"));
+        damage.addAll(gaps);
         return damage;
     }
 

@@ -95,13 +95,13 @@ final class RepairCommand implements Callable<Integer> {
                 print(report, out);
             }
             if (!isWhole || lost.isEmpty() && after.missing().isEmpty()) {
-                return isWhole ? 0 : Reknit.FOUND;
+                return isWhole && after.gaps().isEmpty() ? 0 : Reknit.FOUND;
             }
             boolean isGivenUp = yes || !json && isWanted(after, out);
             if (isGivenUp) {
                 giveUp(folder, lost);
             }
-            return isGivenUp ? 0 : Reknit.FOUND;
+            return isGivenUp && after.gaps().isEmpty() ? 0 : Reknit.FOUND;
         }
     }
 

@@ -153,6 +153,7 @@ final class VerifyCommand implements Callable<Integer> {
         }
         findings.missing().forEach(each -> out.println("MISSING  " + each.file() + ": " + each.text()));
         findings.lost().forEach(each -> out.println("LOST     " + Texts.object(each) + " cannot be recovered"));
+        findings.gaps().forEach(each -> out.println("GAP      " + each));
         if (findings.isDamaged()) {
             out.println("The store is damaged. Restore a backup, or give up what is lost: reknit repair "
                     + Texts.argument(place.toString()));
@@ -171,6 +172,7 @@ final class VerifyCommand implements Callable<Integer> {
         map.put("damaged", findings.isDamaged());
         map.put("missing", findings.missing().stream().map(VerifyCommand::asMap).toList());
         map.put("lost", findings.lost().stream().map(Texts::object).toList());
+        map.put("gaps", findings.gaps());
         if (findings.unknown() != null) {
             map.put("unknown", findings.unknown());
         }

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.reknit.Durability;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import dev.reknit.runtime.state.collections.TrackedLinkedHashMap;
+import dev.reknit.runtime.store.FolderStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -194,6 +198,33 @@ class RedoRecordsTest {
         assertThat(changes("--last", 1)).containsExactly("+ notes[1] = \"tea\"", "~ sold[\"tea\"] = 1");
         assertThat(Shelf.run("show", folder, "--at", 5).code()).isEqualTo(Reknit.CANNOT);
         assertThat(Shelf.run("export", folder, "--at", 5).err()).contains("not retained");
+    }
+
+    @Test
+    void commitWhoseBaseIsMissing_isAGap() throws IOException {
+        Shop.fill(folder);
+        long object = json("list", folder, "--json")
+                .get(0)
+                .at("/objects/0/journal/first")
+                .asLong();
+        FolderStore.open(folder, Shelf.SETTINGS).close(); // Its closing mark takes a position.
+        long position;
+        try (FolderStore store = FolderStore.open(folder, Shelf.SETTINGS)) {
+            long base = store.durable();
+            position = store.append(
+                    RecordType.COMMIT,
+                    to -> {
+                        CommitRecord.putHead(to, 0, 0, CommitRecord.labelOf("Shop.sell"), 1);
+                        CommitRecord.putSection(to, object, 1, base, 0, 0);
+                    },
+                    Durability.SYNC);
+        }
+
+        assertThat(Shelf.run("verify", folder).out()).contains("GAP", "giveUp = " + position);
+        assertThat(Shelf.run("repair", folder, "--yes").code()).isEqualTo(Reknit.FOUND);
+        assertThat(Shelf.run("show", folder).code()).isEqualTo(Reknit.CANNOT);
+        assertThat(Shelf.run("export", folder).code()).isEqualTo(Reknit.FOUND);
+        assertThat(changes("--last", 1)).singleElement().asString().contains("not retained");
     }
 
     @Test
