@@ -1,11 +1,14 @@
 package dev.reknit.runtime.encoding;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
+import dev.reknit.runtime.state.collections.KeyCount;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -128,6 +131,9 @@ public final class ObjectTable extends Numbers {
     private static final class Marks extends Keeper {
         private final Listener listener;
 
+        /** The maps that have a {@link KeyCount}, weakly and by identity; null before the first. */
+        private volatile @Nullable Map<Object, Boolean> counted;
+
         Marks(Listener listener) {
             this.listener = listener;
         }
@@ -145,8 +151,29 @@ public final class ObjectTable extends Numbers {
 
         @Override
         protected boolean handedOut(Marked holder, @Nullable Object part) {
+            if (part == null && KeyCount.isKept(holder)) {
+                addCounted(holder);
+            }
             listener.handedOut(part == null ? holder : part);
             return true;
+        }
+
+        private synchronized void addCounted(Object map) {
+            if (counted == null) {
+                counted = Caffeine.newBuilder()
+                        .weakKeys()
+                        .executor(Runnable::run)
+                        .<Object, Boolean>build()
+                        .asMap();
+            }
+            counted.put(map, true);
+        }
+
+        void compareCounted(Consumer<Object> changed) {
+            Map<Object, Boolean> maps = counted;
+            if (maps != null) {
+                maps.keySet().stream().filter(KeyCount::takeChanged).forEach(changed);
+            }
         }
 
         @Override
@@ -396,7 +423,7 @@ public final class ObjectTable extends Numbers {
 
     /** Whether there are objects that have to be compared. */
     public boolean compares() {
-        return others.places() > 0;
+        return others.places() > 0 || marks.counted != null;
     }
 
     /**
@@ -406,6 +433,7 @@ public final class ObjectTable extends Numbers {
      * @param changed takes those that do not hold what they held when they were looked at last
      */
     public void compare(Predicate<Object> known, Consumer<Object> changed) {
+        marks.compareCounted(changed);
         compared = 0;
         for (int i = 0; i < others.places(); i++) {
             Object object = others.at(i);
@@ -451,7 +479,7 @@ public final class ObjectTable extends Numbers {
      */
     public boolean isChanged(Object object, boolean otherwise) {
         if (isTold(object) || !isCompared(object)) {
-            return otherwise;
+            return (KeyCount.isKept(object) && KeyCount.takeChanged(object)) || otherwise;
         }
         int place = others.places() == 0 ? -1 : others.place(object);
         if (place < 0) {

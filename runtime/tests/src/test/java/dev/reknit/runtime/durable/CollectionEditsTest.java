@@ -13,6 +13,7 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -224,6 +225,27 @@ class CollectionEditsTest {
             }
 
             assertThat(recovered(withoutNewestCheckpoint())).isEqualTo(crate.toString());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void removalByTheKeySetOfAConcurrentMapOutsideOfCalls_isSaved(boolean byCall) {
+        ObservedStore store = new ObservedStore(disk, false);
+        try (World world = new World(store)) {
+            Crate crate = new Crate();
+            crate.fill(CollectionKind.HASH_CONCURRENT_MAP_OF_OBJECTS, 300);
+            Checkpoints.checkpoint(crate);
+            Collection<?> keys = ((Map<?, ?>) crate.contents()).keySet();
+            assertThat(store.objectBytesOf(() -> crate.put(1_000))).isLessThan(64);
+            keys.removeIf(new CollectionKind.Id(7)::equals);
+            if (byCall) {
+                crate.put(1_001);
+            } else {
+                Checkpoints.checkpoint(crate);
+            }
+
+            assertThat(recovered(disk.files())).isEqualTo(crate.toString()).doesNotContain("id 7=");
         }
     }
 

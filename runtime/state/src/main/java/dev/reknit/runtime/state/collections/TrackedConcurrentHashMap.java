@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -35,6 +36,9 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
 
     /** In which scope the set of keys was asked for last. */
     private transient long keysAsked;
+
+    /** For {@link KeyCount}; null until the key set of a durable map is handed out outside of scopes. */
+    transient volatile @Nullable AtomicLong expectedSize;
 
     /** As {@link ConcurrentHashMap#ConcurrentHashMap()}. */
     public TrackedConcurrentHashMap() {}
@@ -69,6 +73,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             return put(key, value, false, log);
         }
         V old = super.put(key, value);
+        count(old, value);
         entries.told(key, null);
         return old;
     }
@@ -82,6 +87,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         }
         V present = super.putIfAbsent(key, value);
         if (present == null) {
+            count(null, value);
             entries.told(key, null);
             return null;
         }
@@ -119,6 +125,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (log == null) {
             V removed = super.remove(key);
             if (removed != null) {
+                count(removed, null);
                 entries.told(key, null);
             }
             return removed;
@@ -145,6 +152,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (log == null) {
             boolean done = value == null ? super.remove(key, expected) : super.replace((K) key, (V) expected, value);
             if (done) {
+                count(expected, value);
                 entries.told(key, null);
             }
             return done;
@@ -267,12 +275,22 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         entries.noteValue(key, next);
         if (log != null && now != next) {
             changing(key, now, next, log);
+        } else {
+            count(now, next);
         }
         return next;
     }
 
     private void changing(Object key, @Nullable V now, @Nullable V next, UndoLog log) {
         ConcurrentUndo.changing(this, next == null ? stored(key) : key, now, next, log);
+        count(now, next);
+    }
+
+    private void count(@Nullable Object before, @Nullable Object after) {
+        AtomicLong expected = expectedSize;
+        if (expected != null && (before == null) != (after == null)) {
+            expected.addAndGet(before == null ? 1 : -1);
+        }
     }
 
     private Object stored(Object key) {
@@ -318,7 +336,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
                 keysAsked = log.epoch();
             }
         } else {
-            Keeper.met(this); // the set may remove keys, and tell nobody
+            handingOutKeys();
         }
         return super.keySet();
     }
@@ -333,9 +351,20 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             entries.reachKeys();
             KeySetUndo.asked(this, mappedValue, super.entrySet().toArray(), log);
         } else {
-            Keeper.met(this);
+            handingOutKeys();
         }
         return super.keySet(mappedValue);
+    }
+
+    private void handingOutKeys() {
+        if (expectedSize == null && reknit$mark() != 0) {
+            synchronized (entries) {
+                if (expectedSize == null) {
+                    expectedSize = new AtomicLong(mappingCount());
+                }
+            }
+        }
+        Keeper.met(this);
     }
 
     @Override
