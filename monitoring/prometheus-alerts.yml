@@ -36,6 +36,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: the store {{ $labels.store }} on {{ $labels.instance }} has failed, and saves nothing until a restart"
+      - alert: ReknitStoreUnavailable
+        expr: ft_store_unavailable == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: the store {{ $labels.store }} on {{ $labels.instance }} rejects calls until its database is back"
       - alert: ReknitCheckpointsFail
         expr: increase(ft_store_checkpoints_total{result="failed"}[15m]) > 0
         labels: { severity: warning }

@@ -114,6 +114,7 @@ class AlertRulesTest {
     void storesPoolsAndClusters_fireOnlyIfBroken(int broken) throws Exception {
         MeterSet set = new MeterSet(Reknit.metrics(), "orders");
         set.gauge(Catalogue.STORE_ENDED, () -> broken);
+        set.gauge(Catalogue.STORE_UNAVAILABLE, () -> broken);
         set.gauge(Catalogue.BACKUP_AGE, () -> broken * 100_000L);
         set.gauge(Catalogue.BACKUP_OFFSITE_AGE, () -> broken * 100_000L);
         set.gauge(Catalogue.CLUSTER_QUORUM, () -> 1 - broken);

@@ -149,6 +149,10 @@ public final class Catalogue {
     /** {@code ft.store.objects}. */
     public static final MeterType STORE_OBJECTS = gauge("ft.store.objects", "Durable objects that are alive", "store");
 
+    /** {@code ft.store.unavailable}. */
+    public static final MeterType STORE_UNAVAILABLE =
+            gauge("ft.store.unavailable", "1 while calls are rejected because the database is unavailable", "store");
+
     /** {@code ft.store.unsaved}. */
     public static final MeterType STORE_UNSAVED =
             gauge("ft.store.unsaved", "Calls that changed an object since its last checkpoint", "store");
@@ -314,6 +318,7 @@ public final class Catalogue {
                 LOCK_WAITING_DURATION,
                 LEADER,
                 STORE_ENDED,
+                STORE_UNAVAILABLE,
                 STORE_OBJECTS,
                 STORE_UNSAVED,
                 STORE_CHECKPOINTS,

@@ -24,12 +24,24 @@ public final class StoreMeters {
      * @param unsaved how many calls have changed one since its last checkpoint
      */
     public StoreMeters(Metrics metrics, String name, LongSupplier ended, LongSupplier objects, LongSupplier unsaved) {
+        this(metrics, name, ended, () -> 0, objects, unsaved);
+    }
+
+    /** The same for a store that can have outages. */
+    public StoreMeters(
+            Metrics metrics,
+            String name,
+            LongSupplier ended,
+            LongSupplier unavailable,
+            LongSupplier objects,
+            LongSupplier unsaved) {
         set = new MeterSet(metrics, name);
         written = set.counter(Catalogue.STORE_CHECKPOINTS, "written");
         failed = set.counter(Catalogue.STORE_CHECKPOINTS, "failed");
         pause = set.histogram(Catalogue.STORE_PAUSE);
         recovery = set.histogram(Catalogue.STORE_RECOVERY);
         set.gauge(Catalogue.STORE_ENDED, ended);
+        set.gauge(Catalogue.STORE_UNAVAILABLE, unavailable);
         set.gauge(Catalogue.STORE_OBJECTS, objects);
         set.gauge(Catalogue.STORE_UNSAVED, unsaved);
         metrics.show(set);

@@ -94,6 +94,7 @@ public final class DurableStore implements Viewed {
                 environment.metrics(),
                 name,
                 () -> !closed && !store.isStandby() && store.failure() != null ? 1 : 0,
+                () -> !closed && store.outage() != null ? 1 : 0,
                 () -> closed ? 0 : durables().size(),
                 () -> closed
                         ? 0
