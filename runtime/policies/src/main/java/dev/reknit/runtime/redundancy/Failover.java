@@ -3,6 +3,7 @@ package dev.reknit.runtime.redundancy;
 import dev.reknit.AllInstancesFailedException;
 import dev.reknit.NoMajorityException;
 import dev.reknit.ResultRejectedException;
+import dev.reknit.Strategy;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Classification;
@@ -122,7 +123,8 @@ final class Failover {
         plan.countCall();
         turn = group.turn(plan.strategy());
         Rotation rotation = group.rotation(plan, roster(), given());
-        Slot slot = rotation.pick(selector());
+        boolean plain = weights == null && target.key() < 0 && plan.strategy() != Strategy.FASTEST;
+        Slot slot = plain ? rotation.pick(turn) : rotation.pick(selector());
         Choice choice = slot != null && rotation.claim(slot) ? tries(slot.index()) : null;
         choice = choice != null && choice.begun() ? choice : choose();
         if (choice == null) {
@@ -356,7 +358,7 @@ final class Failover {
     AllInstancesFailedException exhausted() {
         possibleAnswers.keySet().forEach(this::credit);
         if (possibleAnswers.isEmpty()) {
-            health().failedAsAWhole();
+            health().failedAsAWhole(roster());
         }
         if (failures.isEmpty()) {
             return new AllInstancesFailedException(
@@ -374,13 +376,13 @@ final class Failover {
 
     /** What the caller gets when no answer has a majority. */
     NoMajorityException noMajority(Ballot votes) {
-        health().failedAsAWhole();
+        health().failedAsAWhole(roster());
         return votes.noMajority(plan.site() + ": the answers to " + target.name() + " have no majority", failures);
     }
 
     /** What the caller gets when too few instances have the state to decide. */
     NoMajorityException tooFew(int ready) {
-        health().failedAsAWhole();
+        health().failedAsAWhole(roster());
         return new Ballot(plan.agreement(), owner(), totalWeight())
                 .noMajority(
                         plan.site() + ": " + target.name() + " was not called, since only " + ready + " of "

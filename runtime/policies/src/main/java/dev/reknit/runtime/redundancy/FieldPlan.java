@@ -264,6 +264,10 @@ final class FieldPlan {
         }
     }
 
+    boolean hasBudget() {
+        return budget != null;
+    }
+
     void countCall() {
         if (budget != null) {
             budget.called();

@@ -67,6 +67,9 @@ final class Group implements InvocationHandler {
     @Nullable
     Slot first() {
         Rotation known = rotation;
+        if (known != null && known.isFixed() && known.isSimple()) {
+            return known.next(turns);
+        }
         return known != null && known.isFixed() && known.isValid()
                 ? take(known, known.pick(turn(known.strategy())))
                 : firstOfSource();
@@ -80,7 +83,7 @@ final class Group implements InvocationHandler {
         Object given = plan.source().read(owner);
         int turn = turn(plan.strategy());
         Rotation known = rotation;
-        if (known != null && known.isValid() && known.isComplete()) {
+        if (known != null && (known.isSimple() || known.isValid()) && known.isComplete()) {
             Slot slot = known.pick(turn);
             if (slot != null && known.roster().holdsAt(given, slot.index())) {
                 return take(known, slot);
@@ -99,7 +102,9 @@ final class Group implements InvocationHandler {
             slot.plan().countCall();
             return slot;
         }
-        turns.decrementAndGet(); // The call takes its turn again.
+        if (from.strategy() == Strategy.ROUND_ROBIN) {
+            turns.decrementAndGet(); // The call takes its turn again.
+        }
         return null;
     }
 
@@ -110,7 +115,7 @@ final class Group implements InvocationHandler {
         }
         if (isOverdue()) {
             health(slot.plan()).overdue(slot.roster(), slot.record());
-        } else if (slot.record().troubled || slot.whole().isDown()) {
+        } else if (slot.record().troubled) {
             health(slot.plan()).succeeded(slot.roster(), slot.record());
         }
     }

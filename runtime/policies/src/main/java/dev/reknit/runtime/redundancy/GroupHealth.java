@@ -111,8 +111,9 @@ final class GroupHealth {
                         Duration.ZERO));
     }
 
-    void failedAsAWhole() {
+    void failedAsAWhole(Roster all) {
         whole.fails(now());
+        all.records().forEach(each -> each.troubled = true);
         line.show();
     }
 
@@ -141,7 +142,7 @@ final class GroupHealth {
             ejections.invalidate();
         }
         if (!suffice(all, each -> !each.down)) {
-            failedAsAWhole();
+            failedAsAWhole(all);
         }
     }
 

@@ -41,8 +41,8 @@ final class MemberRecord {
     /** Whether a probe of it has ended. */
     volatile boolean probed;
 
-    /** Whether a success must be recorded, because a failure was. */
-    volatile boolean troubled;
+    /** Whether its next success must be recorded: it is new, or it or its pool has failed. */
+    volatile boolean troubled = true;
 
     private final Object instance;
     private final MemberId id;

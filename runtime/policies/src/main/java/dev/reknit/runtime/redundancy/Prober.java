@@ -54,12 +54,18 @@ final class Prober {
 
     private static Cancellable schedule(WeakReference<Prober> reference, Environment environment, long nanos) {
         long due = environment.clock().nanoTime() + nanos;
-        return environment.scheduler().schedule(nanos, () -> {
+        Runnable round = () -> {
             Prober prober = reference.get();
             if (prober != null) {
                 within(environment, () -> prober.round(environment.clock().nanoTime() - due > nanos / 2));
             }
-        });
+        };
+        // Pools that were created together are due together.
+        return environment
+                .scheduler()
+                .schedule(
+                        nanos,
+                        environment.scheduler() == SystemTime.INSTANCE ? () -> ProbeQueue.ROUNDS.add(round) : round);
     }
 
     /** Runs a callback of a timer or of another thread in the environment of its pool. */
@@ -161,17 +167,16 @@ final class Prober {
     }
 
     private void probe(FieldPlan plan, MemberRecord record) {
-        Pulse pulse = record.pulse(Objects.requireNonNull(plan.probe()));
+        ProbePlan probe = Objects.requireNonNull(plan.probe());
+        Pulse pulse = record.pulse(probe);
         if (!pulse.begin()) {
             return;
         }
         if (pulse.underWay.get() >= MOST_UNDER_WAY) {
             ended(plan, record, pulse, "earlier probes do not end, though they were interrupted");
-        } else if (plan.environment().scheduler() == SystemTime.INSTANCE) {
-            // The scheduler adds threads only while its tasks block, so many quick probes share a few.
-            plan.environment()
-                    .scheduler()
-                    .schedule(0, () -> attempt(plan, record, pulse).runHere());
+        } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
+            // Not with phi, which would take the time in the queue for silence.
+            ProbeQueue.PROBES.add(() -> attempt(plan, record, pulse).runHere());
         } else {
             attempt(plan, record, pulse).start();
         }

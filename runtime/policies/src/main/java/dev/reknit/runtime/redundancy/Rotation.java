@@ -1,8 +1,10 @@
 package dev.reknit.runtime.redundancy;
 
 import dev.reknit.Strategy;
-import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.GuardedField;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The members that first attempts go to, precomputed so that a call needs no lock and no allocation. Immutable. */
@@ -17,6 +19,10 @@ final class Rotation {
     private final boolean expires;
     private final long expiresAt;
     private final boolean fixed;
+    private final int configuration = GuardedField.configurationVersion();
+
+    /** Whether a call has nothing to claim, count or time. */
+    private final boolean simple;
 
     /**
      * A member as a direct call sees it.
@@ -24,7 +30,6 @@ final class Rotation {
      * @param index its position in the roster
      * @param counted whether the call must acquire and release the member
      * @param trial whether the call must first claim its trial
-     * @param whole the lifeline of the pool
      */
     record Slot(
             Object instance,
@@ -32,7 +37,7 @@ final class Rotation {
             int index,
             boolean counted,
             boolean trial,
-            Lifeline whole,
+
             FieldPlan plan,
             Roster roster) {}
 
@@ -64,10 +69,29 @@ final class Rotation {
                     candidates[i],
                     strategy == Strategy.LEAST_LOADED || record.isOwned(),
                     snapshot.trials().get(candidates[i]),
-                    health.whole(),
                     plan,
                     roster);
         }
+        simple = plan.isDirect()
+                && plan.isCurrent()
+                && plan.environment() == Environment.system()
+                && !plan.hasBudget()
+                && !expires
+                && slots.length > 0
+                && Arrays.stream(slots).noneMatch(each -> each.counted || each.trial);
+    }
+
+    /** Returns whether the rotation is valid, and a call can use any slot as it is. */
+    boolean isSimple() {
+        return simple
+                && version == ejections.version()
+                && configuration == GuardedField.configurationVersion()
+                && Environment.current() == Environment.system();
+    }
+
+    /** Picks the member of a {@linkplain #isSimple simple} rotation. */
+    Slot next(AtomicInteger turns) {
+        return slots[strategy == Strategy.ROUND_ROBIN ? Math.floorMod(turns.getAndIncrement(), slots.length) : 0];
     }
 
     boolean isFixed() {

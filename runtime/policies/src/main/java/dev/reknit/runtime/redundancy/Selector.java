@@ -137,7 +137,9 @@ record Selector(
         double highest = Double.NEGATIVE_INFINITY;
         for (int each : candidates) {
             double drawn = fraction(hash, roster.record(each).id().seed());
-            double score = weight(each) == 0 ? Double.NEGATIVE_INFINITY : -weight(each) / Math.log(drawn);
+            double score = weights == null
+                    ? drawn
+                    : weight(each) == 0 ? Double.NEGATIVE_INFINITY : -weight(each) / Math.log(drawn);
             if (score > highest) {
                 highest = score;
                 best = each;

@@ -20,6 +20,9 @@ final class Source {
     private final String place;
     private final Read read;
 
+    /** Null where a method gives the instances, or only the lookup can read the field. */
+    private final @Nullable Field field;
+
     /** Whether it is a final field that holds the collection itself. */
     private final boolean isFinal;
 
@@ -32,6 +35,7 @@ final class Source {
     private Source(String place, Read read, @Nullable Field field) {
         this.place = place;
         this.read = read;
+        this.field = field;
 
         this.isFinal = field != null
                 && Modifier.isFinal(field.getModifiers())
@@ -119,7 +123,12 @@ final class Source {
     Object read(@Nullable Object owner) {
         Object given;
         try {
-            given = read.from(owner);
+            given = field != null ? field.get(owner) : read.from(owner);
+            // The usual classes first, since a failed test for an interface is slow.
+            if (given != null
+                    && (given instanceof Members || given instanceof Object[] || InstanceReader.isIndexed(given))) {
+                return given;
+            }
             if (given instanceof Supplier<?> supplier && !(given instanceof Iterable<?>)) {
                 given = supplier.get();
             }

@@ -1,0 +1,66 @@
+package dev.reknit.runtime.redundancy;
+
+import dev.reknit.runtime.time.Scheduler;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import dev.reknit.runtime.time.SystemTime;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the probes of all pools on a few threads. A thread whose probe blocks is replaced, so that members that hang do
+ * not hold up the probes of others. Thread-safe.
+ */
+final class ProbeQueue {
+    private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    static final ProbeQueue PROBES = new ProbeQueue(SystemTime.INSTANCE, 32);
+
+    /** For the tasks that read the members of a pool and start their probes. */
+    static final ProbeQueue ROUNDS = new ProbeQueue(SystemTime.INSTANCE, 2);
+
+    private final Scheduler scheduler;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final int maxThreads;
+    private int threads;
+
+    ProbeQueue(Scheduler scheduler, int maxThreads) {
+        this.maxThreads = maxThreads;
+        this.scheduler = scheduler;
+    }
+
+    /** Adds a task. One that throws counts as blocked. */
+    synchronized void add(Runnable probe) {
+        waiting.add(probe);
+        if (threads < maxThreads) {
+            threads++;
+            scheduler.schedule(0, this::work);
+        }
+    }
+
+    private void work() {
+        for (Runnable probe = take(); probe != null; probe = take()) {
+            AtomicBoolean continued = new AtomicBoolean();
+            Cancellable replacement = scheduler.schedule(BLOCKED_NANOS, () -> {
+                if (!continued.getAndSet(true)) {
+                    work();
+                }
+            });
+            probe.run();
+            replacement.cancel();
+            if (continued.getAndSet(true)) {
+                return;
+            }
+        }
+    }
+
+    private synchronized @Nullable Runnable take() {
+        Runnable next = waiting.poll();
+        if (next == null) {
+            threads--;
+        }
+        return next;
+    }
+}
