@@ -6,6 +6,7 @@ import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Supports PostgreSQL, MariaDB, MySQL and H2; see {@code docs/transactions.md}. Thread-safe.
  */
 public final class AtomicDataSource implements DataSource, AutoCloseable {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final DataSource target;
     private final DecisionTables tables;
     private final Deciders deciders;
@@ -121,7 +125,23 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
 
     /** Asks on another connection whether a unit has committed. */
     boolean isKept(String database, UUID unit) {
-        return Objects.requireNonNull(deciders.find(database)).isKept(unit);
+        Clock clock = Environment.current().clock();
+        long deadline = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(commitTimeoutMillis);
+        while (true) {
+            try {
+                return Objects.requireNonNull(deciders.find(database)).isKept(unit);
+            } catch (StoreException unreachable) {
+                if (deadline - clock.nanoTime() <= PAUSE_NANOS) {
+                    throw unreachable;
+                }
+                try {
+                    clock.sleep(PAUSE_NANOS);
+                } catch (InterruptedException stop) {
+                    Thread.currentThread().interrupt();
+                    throw unreachable;
+                }
+            }
+        }
     }
 
     boolean isOneOfSeveral() {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Decisions(Database database, DecisionTable table) implements Decider {
     /**
-     * Searches the databases of a data source for a table.
+     * Searches the databases of a data source for a table. Makes one attempt for each, so that a database that is down
+     * delays neither the start nor the other tenants.
      *
      * @param name as {@link DecisionTable#name}
      * @return null if none has it
@@ -26,8 +27,8 @@ record Decisions(Database database, DecisionTable table) implements Decider {
         for (DataSource each : SpringConnections.routes(source)) {
             try {
                 Database database = borrow(each, timeoutMillis);
-                Optional<DecisionTable> table = database.execute(
-                        (connection, again) -> Optional.ofNullable(DecisionTable.find(connection, name)));
+                Optional<DecisionTable> table = database.once(timeoutMillis / 3)
+                        .execute((connection, again) -> Optional.ofNullable(DecisionTable.find(connection, name)));
                 if (table.isPresent()) {
                     return new Decisions(database, table.get());
                 }

@@ -203,10 +203,10 @@ final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    /** Spares applications with one database the round trip: there, assuming a write rejects no atomic call. */
+    /** Pays for a baseline only where an assumed write would cause a rollback. */
     void startProbe() throws SQLException {
-        if (source.isOneOfSeveral()) {
-            probe = source.bounded(own(), WriteProbe::atStart);
+        if (source.isOneOfSeveral() || mode == Mode.POOL_DEFAULT) {
+            probe = WriteProbe.isNeededAtStart(own()) ? source.bounded(own(), WriteProbe::atStart) : WriteProbe.LATE;
         }
     }
 
@@ -395,7 +395,7 @@ final class JoinedConnection implements InvocationHandler {
             if (transaction != null) {
                 transaction.closing(this);
             } else if (!isSplit(true) && unit != null && unit.isCalling() && !isExplicit() && mayHaveWritten()) {
-                unit.setRollbackOnly(JoinedTransaction.NOT_COMMITTED);
+                unit.failCall(JoinedTransaction.NOT_COMMITTED);
             }
         } finally {
             closed = true;

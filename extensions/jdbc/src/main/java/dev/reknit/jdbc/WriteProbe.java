@@ -2,6 +2,7 @@ package dev.reknit.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
 
 /**
@@ -16,15 +17,27 @@ record WriteProbe(List<String> baseline) {
     private static final String COUNTERS =
             "show session status where variable_name in ('Handler_write', 'Handler_update', 'Handler_delete')";
 
+    private static final String READ_ONLY =
+            "show session variables where variable_name in ('tx_read_only', 'transaction_read_only')";
+
     enum Answer {
         WROTE,
         ONLY_READ,
         UNKNOWN
     }
 
-    /** Creates a probe before the first statement of a transaction. Costs a round trip on MySQL. */
+    /** Accepts unsupported databases, whose connections work outside of atomic calls. */
+    static boolean isNeededAtStart(Connection connection) throws SQLException {
+        try {
+            return Dialect.of(connection) == Dialect.MYSQL;
+        } catch (SQLFeatureNotSupportedException unsupported) {
+            return false;
+        }
+    }
+
+    /** Reads the baseline, before the first statement of a transaction. */
     static WriteProbe atStart(Connection connection) throws SQLException {
-        return Dialect.of(connection) == Dialect.MYSQL ? new WriteProbe(Sql.run(connection, COUNTERS)) : LATE;
+        return new WriteProbe(Sql.run(connection, COUNTERS));
     }
 
     /** @throws SQLException also if a failed statement has aborted the transaction */
@@ -34,7 +47,7 @@ record WriteProbe(List<String> baseline) {
             case H2 -> isAssigned(connection, "transaction_id()");
             case MYSQL -> {
                 if (baseline.isEmpty()) {
-                    yield Answer.UNKNOWN;
+                    yield Sql.run(connection, READ_ONLY).contains("ON") ? Answer.ONLY_READ : Answer.UNKNOWN;
                 }
                 yield baseline.equals(Sql.run(connection, COUNTERS)) ? Answer.ONLY_READ : Answer.WROTE;
             }

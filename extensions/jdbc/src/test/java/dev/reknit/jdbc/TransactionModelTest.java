@@ -246,6 +246,7 @@ class TransactionModelTest {
             }
             case STANDBY -> {
                 proxy.redirect(standby.port());
+                proxy.reset();
                 await(timedOut);
                 proxy.redirect(primary.port());
             }

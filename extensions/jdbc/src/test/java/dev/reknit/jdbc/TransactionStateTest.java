@@ -3,6 +3,7 @@ package dev.reknit.jdbc;
 import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.LockedException;
@@ -302,6 +303,31 @@ abstract class TransactionStateTest {
     }
 
     @Test
+    void callsDuringAQuery_onAPoolWithoutAutoCommit_commitOrThrow() {
+        restart(pool(url, false));
+        atomically(() -> place(sql, 1));
+        sql.query("select 1", row -> {
+            atomically(() -> program.till.deposit(1));
+        });
+        assertThatThrownBy(() -> sql.query("select 1", row -> {
+                    atomically(() -> sell(2));
+                }))
+                .isInstanceOf(RefusedCallException.class);
+        assertBoth(1);
+    }
+
+    @Test
+    void readOnlyTransactionAround_commitsTheObjects() {
+        place(sql, 1);
+        spring.setReadOnly(true);
+        spring.executeWithoutResult(status -> {
+            sql.queryForList("select * from ledger");
+            atomically(() -> program.till.deposit(1));
+        });
+        assertBoth(1);
+    }
+
+    @Test
     void requiresNew_onAPoolWithoutAutoCommit_commitsByItself() {
         restart(pool(url, false));
         spring.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
@@ -358,6 +384,7 @@ abstract class TransactionStateTest {
 
     @Test
     void flyway_findsAnEmptySchema() {
+        assumeFalse(url.startsWith("jdbc:mariadb"), "the test server lacks the system tables that Flyway reads");
         url = newUrl();
         restart(pool(url, true));
         assertThat(Flyway.configure()

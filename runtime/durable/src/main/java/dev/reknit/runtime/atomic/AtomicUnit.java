@@ -53,6 +53,8 @@ public final class AtomicUnit extends HeldLocks {
     /** Why it can only be taken back. */
     private @Nullable String rollbackOnly;
 
+    private boolean failsCall;
+
     /** A method that failed when the transaction had been changed, so that neither was taken back. */
     private @Nullable Site halfway;
 
@@ -70,13 +72,13 @@ public final class AtomicUnit extends HeldLocks {
         this.objects = objects;
     }
 
-    /** That of this thread; null outside of one. */
+    /** Returns the unit of this thread; null outside of one. */
     public static @Nullable AtomicUnit current() {
         return HeldLocks.current() instanceof AtomicUnit unit ? unit : null;
     }
 
     /**
-     * Has something take part, unless it does already.
+     * Adds a participant, unless an equal one has joined.
      *
      * @return the one that takes part: this one or its equal
      */
@@ -144,6 +146,9 @@ public final class AtomicUnit extends HeldLocks {
         }
         if (calls == 0 && outer != null) {
             outer.returned();
+            if (failsCall && !takenBack) {
+                throw new RefusedCallException(site + " cannot commit: " + rollbackOnly);
+            }
         }
     }
 
@@ -166,9 +171,9 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Has it be taken back when it is to commit.
+     * Makes its commit fail and roll back.
      *
-     * @param why with what to do
+     * @param why the reason and the remedy
      */
     public void setRollbackOnly(String why) {
         rollbackOnly = why;
@@ -241,6 +246,16 @@ public final class AtomicUnit extends HeldLocks {
      */
     public boolean isInDoubt() {
         return doubt != null;
+    }
+
+    /**
+     * As {@link #setRollbackOnly}, and the running call throws too: a surrounding transaction may end unobserved.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void failCall(String why) {
+        rollbackOnly = why;
+        failsCall = true;
     }
 
     private void beginOuter() {
@@ -411,7 +426,7 @@ public final class AtomicUnit extends HeldLocks {
         return participants.size();
     }
 
-    /** What tells it from all others; the same for all that have only one participant. */
+    /** Returns its unique id during the commit. All units with a single participant share one id. */
     public UUID id() {
         return id;
     }
