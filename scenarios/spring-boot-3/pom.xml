@@ -14,6 +14,7 @@
     <properties>
         <spring-boot.version>3.5.7</spring-boot.version>
         <spring-cloud.version>2025.0.0</spring-cloud.version>
+        <jackson.version>2.19.2</jackson.version>
         <junit.version>5.12.2</junit.version>
         <logback.version>1.5.20</logback.version>
         <starter.tests>${project.basedir}/../../extensions/spring-boot/src/test</starter.tests>

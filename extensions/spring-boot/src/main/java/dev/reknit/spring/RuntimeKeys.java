@@ -49,7 +49,7 @@ final class RuntimeKeys {
             "health", List.of("breakers"),
             "transactions", List.of(""),
             "web", List.of("rejections"),
-            "jdbc", List.of("atomic", "createTables"));
+            "jdbc", List.of("atomic", "createTables", "commitTimeout"));
 
     private final Map<String, Class<? extends Annotation>> policies =
             Environment.system().configuration().policies().all();
@@ -105,7 +105,7 @@ final class RuntimeKeys {
                 boolean tag = !rest.isEmpty() && rest.get(0).equals("tags");
                 String property =
                         among(OF_STARTER.getOrDefault(section, List.of()), tag ? rest.subList(0, 1) : rest, section);
-                yield property.equals("createTables") ? "reknit.jdbc." + property : null;
+                yield section.equals("jdbc") && !property.equals("atomic") ? "reknit.jdbc." + property : null;
             }
         };
     }

@@ -67,7 +67,7 @@ class DataSourceTest {
                 @Override
                 public boolean initializeDatabase() {
                     if (!tables(pool).contains("BOOKING")) {
-                        assertThat(tables(pool)).isSubsetOf("REKNIT_DECISION");
+                        assertThat(tables(pool)).isEmpty();
                         new JdbcTemplate(pool).execute("create table booking (n int)");
                     }
                     return true;
@@ -111,7 +111,10 @@ class DataSourceTest {
     @Test
     void atomic_rollsBackRowsAndObjectsTogether(@TempDir Path folder) {
         application
-                .withPropertyValues("reknit.stores.default.folder=" + folder, "reknit.jdbc.atomic=true")
+                .withPropertyValues(
+                        "reknit.stores.default.folder=" + folder,
+                        "reknit.jdbc.atomic=true",
+                        "reknit.jdbc.commit-timeout=1m")
                 .run(context -> {
                     DataSource database = context.getBean(DataSource.class);
                     Till till = context.getBean(Till.class);

@@ -44,6 +44,11 @@ class MetadataTest {
                 Boolean.class.getName(),
                 "Whether rows of the primary DataSource commit together with durable objects.",
                 false);
+        add(
+                "reknit.jdbc.commit-timeout",
+                Duration.class.getName(),
+                "The time limit for the commit of an atomic call.",
+                "30s");
         add("reknit.jdbc.create-tables", Boolean.class.getName(), "Whether Reknit creates its tables.", true);
         add(
                 "reknit.locks.data-source",
