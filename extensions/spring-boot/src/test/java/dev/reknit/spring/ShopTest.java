@@ -329,7 +329,7 @@ class ShopTest {
                 .contains("json");
         assertThat(new ReknitEndpoint(anybody -> true).program(SecurityContext.NONE))
                 .asString()
-                .contains("<b>geheim</b>", "@mirror");
+                .contains("<b>geheim</b>", "Mirror#0");
         Reference.reachabilityFence(tenants);
     }
 }
