@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 
 /**
  * Leases for the processes of one machine. Each is a {@link LockFile} that the operating system locks, so it needs no
@@ -35,6 +37,9 @@ public final class FolderLeaseStore implements LeaseStore {
 
     /** Up to so many idle names without a key are kept, as those of annotations will be used again. */
     private static final int KEPT_NAMES = 64;
+
+    /** Capitals outside escapes, which some file systems fold, and the asterisk, which some reject. */
+    private static final Pattern UNPORTABLE = Pattern.compile("(?<!%.?)[A-Z*]");
 
     private static final String SELF = "this program";
     private static final long PID = ProcessHandle.current().pid();
@@ -133,9 +138,19 @@ public final class FolderLeaseStore implements LeaseStore {
 
     private Path path(String name) {
         String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8);
+        // Two names must not share a file, since closing it for one unlocks the other. Earlier versions have no keys.
+        boolean keyed = KeyedLockNames.isKeyed(name);
+        if (keyed) {
+            encoded = UNPORTABLE
+                    .matcher(encoded)
+                    .replaceAll(each -> "%" + Integer.toHexString(each.group().charAt(0)));
+        }
         String text = encoded.length() <= LONGEST_NAME
                 ? encoded
-                : encoded.substring(0, LONGEST_NAME) + "-" + Integer.toHexString(name.hashCode());
+                : encoded.substring(0, LONGEST_NAME) + "-"
+                        + (keyed
+                                ? UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
+                                : Integer.toHexString(name.hashCode()));
         return folder.resolve(text + SUFFIX);
     }
 

@@ -14,8 +14,10 @@ import java.time.temporal.TemporalAccessor;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ public final class Keys {
             "strings, numbers, booleans, enums, UUIDs, URIs, paths, dates of java.time, and records or lists of these";
 
     private static final int MAX_LENGTH = 80;
+    private static final Pattern ESCAPE = Pattern.compile("%..");
     private static final Set<Class<?>> VALUES = Set.of(
             String.class,
             Long.class,
@@ -96,6 +99,9 @@ public final class Keys {
         if (key instanceof Enum<?> constant) {
             return constant.name();
         }
+        if (key instanceof URI uri) {
+            return canonical(uri);
+        }
         if (key == null || isValue(key.getClass())) {
             return String.valueOf(key);
         }
@@ -111,6 +117,25 @@ public final class Keys {
         }
         throw new IllegalArgumentException("a key of type " + key.getClass().getTypeName()
                 + " cannot be identified in other processes. Pass an id as the key; allowed: " + ALLOWED);
+    }
+
+    /** Equal URIs may differ in the case of their scheme, host and escapes, and in the spelling of their port. */
+    private static String canonical(URI uri) {
+        String scheme = uri.isAbsolute() ? uri.getScheme().toLowerCase(Locale.ROOT) + ":" : "";
+        String authority = uri.getHost() == null
+                ? uri.getRawAuthority()
+                : part("", uri.getRawUserInfo(), "@")
+                        + uri.getHost().toLowerCase(Locale.ROOT)
+                        + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
+        String rest = uri.isOpaque()
+                ? uri.getRawSchemeSpecificPart()
+                : part("//", authority, "") + uri.getRawPath() + part("?", uri.getRawQuery(), "");
+        return ESCAPE.matcher(scheme + rest + part("#", uri.getRawFragment(), ""))
+                .replaceAll(each -> each.group().toUpperCase(Locale.ROOT));
+    }
+
+    private static String part(String prefix, @Nullable String value, String suffix) {
+        return value == null ? "" : prefix + value + suffix;
     }
 
     private static @Nullable Object component(Object key, Method accessor) {

@@ -2,13 +2,17 @@ package dev.reknit.runtime.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.scope.Keys;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,6 +69,35 @@ class FolderLeaseStoreTest {
             store.release("lock a[key=1]", 0);
             store.release("lock held", held);
         }
+    }
+
+    @Test
+    void keys_shareAFileOnlyIfEqual_alsoWhereCaseIsIgnored(@TempDir Path folder) {
+        try (FolderLeaseStore store = new FolderLeaseStore(folder)) {
+            List<String> names = Stream.of(
+                            "Ann",
+                            "ann",
+                            "*",
+                            "/".repeat(60) + "Aa",
+                            "/".repeat(60) + "BB",
+                            URI.create("http://a.example/%2F"),
+                            URI.create("file:/a"))
+                    .map(FolderLeaseStoreTest::lockOf)
+                    .toList();
+            names.forEach(each -> assertThat(store.take(each).token()).as(each).isPositive());
+            assertThat(store.take(lockOf(URI.create("HTTP://A.example/%2f"))).token())
+                    .isZero();
+            assertThat(store.take(lockOf(URI.create("file:///a"))).token()).isZero();
+            assertThat(folder.toFile().list())
+                    .usingElementComparator(String.CASE_INSENSITIVE_ORDER)
+                    .doesNotHaveDuplicates()
+                    .noneMatch(each -> each.contains("*"));
+            names.forEach(each -> store.release(each, 0));
+        }
+    }
+
+    private static String lockOf(Object key) {
+        return "lock a[key=" + Keys.text(key) + "]";
     }
 
     @Test
