@@ -40,7 +40,7 @@ public final class Classification {
     private static final long IN_DOUBT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** When calls failed that may have been executed and are not idempotent. Enclosing calls must not repeat them. */
-    private static final Map<Throwable, Long> IN_DOUBT = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<Throwable, Doubt> IN_DOUBT = Collections.synchronizedMap(new WeakHashMap<>());
 
     private static volatile boolean anyInDoubt;
 
@@ -55,6 +55,9 @@ public final class Classification {
 
     /** Null unless it is declared. */
     private final @Nullable Boolean idempotent;
+
+    /** If no classifier of the call recognized the failure, that of an enclosing call may resolve the doubt. */
+    private record Doubt(long sinceNanos, boolean recognized) {}
 
     private Classification() {
         classifiers = new Classifier[0];
@@ -167,7 +170,7 @@ public final class Classification {
         if (verdict.repeat() == Repeat.NEVER) {
             return verdict;
         }
-        if (anyInDoubt && Causes.reachable(failure).stream().anyMatch(Classification::isInDoubt)) {
+        if (anyInDoubt && Causes.reachable(failure).stream().anyMatch(each -> isInDoubt(self, each))) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
         if (unsent || verdict.repeat() == Repeat.ALWAYS) {
@@ -262,17 +265,32 @@ public final class Classification {
     }
 
     /** Keeps enclosing calls from repeating a call that may have been executed, unless they are declared idempotent. */
-    public static void markInDoubt(Throwable failure) {
+    public void markInDoubt(@Nullable Object self, Throwable failure) {
         // One without a stack trace may be a singleton, as in Netty, that unrelated calls throw too.
         if (failure.getStackTrace().length > 0) {
-            IN_DOUBT.put(failure, System.nanoTime());
+            IN_DOUBT.merge(
+                    failure,
+                    new Doubt(System.nanoTime(), recognizes(self, failure)),
+                    (inner, outer) -> new Doubt(outer.sinceNanos, inner.recognized || outer.recognized));
             anyInDoubt = true;
         }
     }
 
-    private static boolean isInDoubt(Throwable failure) {
-        Long since = IN_DOUBT.get(failure);
-        return since != null && System.nanoTime() - since < IN_DOUBT_NANOS;
+    private boolean isInDoubt(@Nullable Object self, Throwable failure) {
+        Doubt doubt = IN_DOUBT.get(failure);
+        return doubt != null
+                && System.nanoTime() - doubt.sinceNanos < IN_DOUBT_NANOS
+                && (doubt.recognized || !showsNotExecuted(self, failure));
+    }
+
+    private boolean showsNotExecuted(@Nullable Object self, Throwable failure) {
+        for (Throwable each : Causes.of(failure)) {
+            Verdict verdict = recognize(self, each, true);
+            if (verdict != null) {
+                return verdict.repeat() == Repeat.ALWAYS;
+            }
+        }
+        return false;
     }
 
     /** Returns whether a policy's lists select a failure. An exhausted pool stands for the failures of its members. */

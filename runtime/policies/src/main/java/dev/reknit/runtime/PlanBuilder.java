@@ -82,6 +82,9 @@ final class PlanBuilder {
             annotations.add(Objects.requireNonNull(inForce.get(each)));
         }
         IdlePolicies.tell(method, annotations, environment, configured);
+        if (ordered.isEmpty() && method.annotation(Idempotent.class) != null) {
+            ordered.add(new IdempotencyCheck());
+        }
         Classification classification =
                 ordered.isEmpty() ? Classification.DEFAULT : classification(method, configured, inForce);
         Policy faults = environment.faults().around(context);
@@ -173,7 +176,8 @@ final class PlanBuilder {
                             + " classes if a tool shrinks the jar",
                     null);
         }
-        if (!missing.isEmpty() || (found.isEmpty() && method.isWoven())) {
+        if (!missing.isEmpty()
+                || (found.isEmpty() && method.isWoven() && method.annotation(Idempotent.class) == null)) {
             String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
             environment.publish(new Event.PlanFailed(
                     method.site(),

@@ -431,7 +431,7 @@ public final class Run {
                     ? Repeat.IF_IDEMPOTENT
                     : verdict().repeat();
             if (!permits(condition)) {
-                Classification.markInDoubt(failure);
+                classification().markInDoubt(self, failure);
             }
         }
         closeDiscarded();

@@ -16,6 +16,9 @@ final class Backend implements AutoCloseable {
     /** In place of a status: closes the connection after reading the request. */
     static final int DROP = 0;
 
+    /** In place of a status: answers 200, and closes the connection within the body. */
+    static final int TRUNCATE = 1;
+
     static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -40,6 +43,12 @@ final class Backend implements AutoCloseable {
                     exchange.getResponseHeaders().set("Retry-After", retryAfter);
                 }
                 exchange.getResponseHeaders().set("Connection", "close");
+                if (status == TRUNCATE) {
+                    exchange.sendResponseHeaders(200, 2);
+                    exchange.getResponseBody().write('o');
+                    exchange.getResponseBody().flush();
+                    throw new IOException("truncated");
+                }
                 if (status != DROP) {
                     exchange.sendResponseHeaders(status, 2);
                     exchange.getResponseBody().write(new byte[] {'o', 'k'});

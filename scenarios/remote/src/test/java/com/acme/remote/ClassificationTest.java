@@ -18,6 +18,8 @@ import dev.reknit.Verdict;
 import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.PolicySettings;
 import dev.reknit.runtime.Reknit;
+import dev.reknit.runtime.classify.SqlFailures;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -83,6 +86,11 @@ class ClassificationTest {
         @Retry(jitter = 0)
         @Idempotent(false)
         String charge(Callable<String> body) throws Exception {
+            return body.call();
+        }
+
+        @Idempotent(false)
+        String unguarded(Callable<String> body) throws Exception {
             return body.call();
         }
 
@@ -161,6 +169,18 @@ class ClassificationTest {
         Callable<String> body = script(new ConnectException(), new SocketTimeoutException(), "paid");
         assertThatThrownBy(() -> service.plain(() -> service.charge(body))).isInstanceOf(SocketTimeoutException.class);
         assertThat(attempts).hasValue(2);
+    }
+
+    @Test
+    void declarationWithoutAPolicy_restrictsOuterCalls(RecordedEvents events) {
+        Guard outer = Guard.of("outer", RETRY, Guard.classify(SqlFailures.class));
+        Callable<String> body = script(
+                new ConnectException(),
+                new SQLException("deadlock", "40P01"),
+                new SQLException("lost", "08006"),
+                "paid");
+        assertThatThrownBy(() -> outer.call(() -> service.unguarded(body))).hasMessage("lost");
+        assertThat(events.of(Event.PlanFailed.class)).isEmpty();
     }
 
     @Test

@@ -30,21 +30,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import org.springframework.web.reactive.function.client.ClientResponse;
+import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.WebClientResponseException;
 import org.springframework.web.service.annotation.PostExchange;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @ReknitTest
@@ -93,6 +100,11 @@ class HttpTest {
             return request;
         }
 
+        @Retry(jitter = 0)
+        Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
+            return next.exchange(request);
+        }
+
         boolean isServerError(WebClientResponseException failure) {
             return failure.getStatusCode().is5xxServerError();
         }
@@ -139,6 +151,7 @@ class HttpTest {
         "PATCH,502,1",
         "POST,429,2",
         "POST,0,1",
+        "POST,1,1",
         "PUT,0,2"
     })
     void statusAndMethod_decideForEveryClient(String method, int status, int requests) {
@@ -152,6 +165,15 @@ class HttpTest {
                 () -> client.sendAsync(request).get(),
                 "RestTemplate",
                 () -> client.call(() -> template.exchange(backend.uri, verb, null, String.class)),
+                "WebClient filter",
+                () -> WebClient.builder()
+                        .filter(client::filter)
+                        .build()
+                        .method(verb)
+                        .uri(backend.uri)
+                        .retrieve()
+                        .bodyToMono(String.class)
+                        .block(),
                 "WebClient",
                 () -> client.reactive(webClient(verb)).block());
         clients.forEach((name, call) -> {
@@ -159,6 +181,29 @@ class HttpTest {
             Throwable failure = catchThrowable(call::call);
             assertThat(backend.requests).as("%s: %s", name, failure).hasValue(requests);
         });
+    }
+
+    @Test
+    void truncatedBody_isNoAnswer() {
+        backend.answer(Backend.TRUNCATE, 200);
+        assertThat(client.reactive(webClient(HttpMethod.GET)).block()).isEqualTo("ok");
+    }
+
+    @Test
+    void filter_honorsRetryAfterAndReleasesRetriedBodies(VirtualTime time) {
+        AtomicInteger released = new AtomicInteger();
+        ExchangeFunction busy = request -> Mono.just(ClientResponse.create(HttpStatus.TOO_MANY_REQUESTS)
+                .header("Retry-After", "5")
+                .body(Flux.<DataBuffer>empty().doOnComplete(released::incrementAndGet))
+                .build());
+        CompletableFuture<ClientResponse> last = client.filter(
+                        ClientRequest.create(HttpMethod.GET, backend.uri).build(), busy)
+                .toFuture();
+        time.advance(Duration.ofSeconds(14));
+        assertThat(last).isNotDone();
+        time.advance(Duration.ofSeconds(1));
+        assertThat(last).isCompleted();
+        assertThat(released).hasValue(3);
     }
 
     private Mono<String> webClient(HttpMethod method) {

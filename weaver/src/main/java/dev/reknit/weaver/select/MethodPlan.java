@@ -20,9 +20,17 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         this(method, applied, false, false);
     }
 
-    /** Whether it has a policy about attempts. */
+    /** Whether it has a policy about attempts, or restricts the attempts of enclosing calls. */
     public boolean hasAttempts() {
-        return has(PolicyAnnotation.Tier.ATTEMPTS);
+        return has(PolicyAnnotation.Tier.ATTEMPTS) || forbidsRepeats();
+    }
+
+    /** Returns whether the method is declared not idempotent, which enclosing retries learn from its failures. */
+    boolean forbidsRepeats() {
+        Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
+        return declared != null
+                && declared.source() == Applied.Source.METHOD
+                && !declared.values().flag("value");
     }
 
     /** Whether it has a policy about state. */

@@ -232,7 +232,7 @@ public final class Selection {
             }
             whole &= own || origins.isElsewhere(each);
         }
-        acting = MethodPlan.effective(acting);
+        acting = effective(method, acting);
         if (whole && !acting.isEmpty()) {
             warnOfCallerQuestions(method, acting.get(0));
             methods.add(plan(method, acting));
@@ -362,7 +362,13 @@ public final class Selection {
                 applied.add(merged);
             }
         }
-        return MethodPlan.effective(applied);
+        return effective(method, applied);
+    }
+
+    private static List<Applied> effective(MethodModel method, List<Applied> applied) {
+        return hasBody(method) && new MethodPlan(method, applied).forbidsRepeats()
+                ? applied
+                : MethodPlan.effective(applied);
     }
 
     private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) {

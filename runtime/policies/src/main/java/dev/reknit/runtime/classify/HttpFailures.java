@@ -58,6 +58,14 @@ public final class HttpFailures implements Classifier {
     private static final Getter EXCHANGE_METHOD = Getter.of("method", EXCHANGE);
     private static final Getter REST_MESSAGE = Getter.of("getMessage", REST + "RestClientException");
 
+    private static final Getter FILTER_STATUS = Getter.of("statusCode", REACTIVE + "ClientResponse");
+    private static final Getter FILTER_HEADERS = Getter.of("headers", REACTIVE + "ClientResponse");
+    private static final Getter AS_HEADERS = Getter.of("asHttpHeaders", REACTIVE + "ClientResponse$Headers");
+    private static final Getter FILTER_REQUEST = Getter.of("request", REACTIVE + "ClientResponse");
+    private static final Getter FILTER_METHOD = Getter.of("method", REACTIVE + "ClientRequest");
+    private static final Getter RELEASE_BODY = Getter.of("releaseBody", REACTIVE + "ClientResponse");
+    private static final Getter TO_FUTURE = Getter.of("toFuture", "reactor.core.publisher.Mono");
+
     /** Spring's blocking clients name the method only in their messages. */
     private static final Pattern UNSAFE_IN_MESSAGE = Pattern.compile("[^\"]* on (POST|PATCH) request for ");
 
@@ -85,15 +93,17 @@ public final class HttpFailures implements Classifier {
     @Override
     public @Nullable Verdict classify(Throwable failure) {
         Verdict verdict = classifyResult(failure);
-        return verdict == null && showsUnsafeMethod(failure)
+        if (verdict != null && status(failure) < 400 && failure.getCause() != null) {
+            verdict = null; // WebClient reports a broken body with the successful status that preceded it.
+        }
+        return verdict == null && (showsUnsafeMethod(failure) || isUnreadableBody(failure))
                 ? Verdict.TRANSIENT.with(Repeat.IF_DECLARED_IDEMPOTENT)
                 : verdict;
     }
 
     @Override
     public @Nullable Verdict classifyResult(Object result) {
-        int status = JDK_STATUS.readInt(result);
-        status = status != 0 ? status : STATUS_VALUE.readInt(STATUS.read(result));
+        int status = status(result);
         if (status == 0) {
             return null;
         }
@@ -109,7 +119,10 @@ public final class HttpFailures implements Classifier {
 
     @Override
     public boolean inspects(Class<?> resultType) {
-        return resultType == Object.class || JDK_STATUS.isOf(resultType) || HEADERS.isOf(resultType);
+        return resultType == Object.class
+                || JDK_STATUS.isOf(resultType)
+                || HEADERS.isOf(resultType)
+                || FILTER_STATUS.isOf(resultType);
     }
 
     @Override
@@ -124,8 +137,25 @@ public final class HttpFailures implements Classifier {
 
     @Override
     public @Nullable AutoCloseable resource(Object result) {
+        if (RELEASE_BODY.isOf(result.getClass())) {
+            return () -> TO_FUTURE.read(RELEASE_BODY.read(result));
+        }
         Object holder = STATUS.isOf(result.getClass()) ? result : JDK_BODY.read(result);
         return holder instanceof AutoCloseable resource ? resource : null;
+    }
+
+    private static int status(Object outcome) {
+        int status = JDK_STATUS.readInt(outcome);
+        status = status != 0 ? status : STATUS_VALUE.readInt(STATUS.read(outcome));
+        return status != 0 ? status : STATUS_VALUE.readInt(FILTER_STATUS.read(outcome));
+    }
+
+    /** These exceptions show that the server has executed the request, but not its method. */
+    private static boolean isUnreadableBody(Throwable failure) {
+        return REST_MESSAGE.read(failure) instanceof String message
+                ? message.startsWith("Error while extracting response")
+                        || message.startsWith("Could not extract response")
+                : failure.getClass().getName().equals("org.springframework.core.codec.DecodingException");
     }
 
     private static Duration delay(String retryAfter, String date) {
@@ -135,6 +165,7 @@ public final class HttpFailures implements Classifier {
 
     private static String header(Object response, String name) {
         Object spring = HEADERS.read(response);
+        spring = spring != null ? spring : AS_HEADERS.read(FILTER_HEADERS.read(response));
         Object value = JDK_HEADER.read(JDK_HEADERS.read(response), name) instanceof Optional<?> jdk
                 ? jdk.orElse(null)
                 : HEADER.read(spring != null ? spring : REST_HEADERS.read(response), name);
@@ -152,6 +183,7 @@ public final class HttpFailures implements Classifier {
         return isUnsafeRequest(outcome)
                 || isUnsafeRequest(JDK_REQUEST.read(outcome))
                 || isUnsafeRequest(REQUEST.read(outcome))
+                || isUnsafeRequest(FILTER_REQUEST.read(outcome))
                 || (REST_MESSAGE.read(outcome) instanceof String message
                         && UNSAFE_IN_MESSAGE.matcher(message).lookingAt());
     }
@@ -159,6 +191,7 @@ public final class HttpFailures implements Classifier {
     private static boolean isUnsafeRequest(@Nullable Object request) {
         return isUnsafe(JDK_METHOD.read(request))
                 || isUnsafe(METHOD_NAME.read(request))
+                || isUnsafe(METHOD_NAME.read(FILTER_METHOD.read(request)))
                 || isUnsafe(METHOD_NAME.read(METHOD.read(request)));
     }
 

@@ -273,7 +273,7 @@ final class Failover {
         }
         Repeat condition = attempt.verdict().repeat();
         if (condition != Repeat.NEVER && !permits(condition, choice)) {
-            Classification.markInDoubt(failure);
+            classification.markInDoubt(owner(), failure);
             return false;
         }
         return continues && condition != Repeat.NEVER;
