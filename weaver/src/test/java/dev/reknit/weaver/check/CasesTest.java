@@ -55,6 +55,7 @@ class CasesTest {
     /** Attributes for which there is no rule, and why. */
     private static final Set<String> FREE = Set.of(
             "Atomic.arguments",
+            "BackedUp.exclude",
             "Checkpointed.journal",
             "Checkpointed.onDivergence",
             "CircuitBreaker.window",
@@ -63,6 +64,8 @@ class CasesTest {
             "Hedge.budget",
             "Journaled.arguments",
             "Journaled.durability",
+            "LeaderOnly.minHoldUnit",
+            "Locked.minHoldUnit",
             "RateLimit.onOutage",
             "RateLimit.shared",
             "Retry.budget"); // any value will do

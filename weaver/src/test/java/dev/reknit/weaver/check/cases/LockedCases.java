@@ -34,6 +34,14 @@ final class LockedCases {
         @Expect("error: @Locked.maxWait = -1: is out of range; allowed: 0 or more")
         void negative() {}
 
+        @Locked(value = "report", minHold = -1)
+        @Expect("error: @Locked.minHold = -1: is out of range; allowed: 0 or more")
+        void minHold() {}
+
+        @LeaderOnly(value = "report", minHold = -1)
+        @Expect("error: @LeaderOnly.minHold = -1: is out of range; allowed: 0 or more")
+        void minHoldOfLeader() {}
+
         @Locked(value = "report", maxWaitUnit = ChronoUnit.MILLIS)
         @Expect("warning: @Locked.maxWaitUnit = MILLIS: is the unit of the default maxWait = 10; write maxWait as well")
         void unit() {}
