@@ -55,15 +55,33 @@ final class KeptParts {
     };
 
     private final List<Object> reached = new ArrayList<>();
-    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(8));
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(MAX_REFERENCES));
     private int budget = MAX_REFERENCES;
 
     private KeptParts() {}
 
+    /** Decided once for each class, since a failing {@code instanceof} with an interface is slow. */
+    private enum Kind {
+        VALUE,
+        WOVEN,
+        OF_JDK,
+        UNWOVEN;
+
+        static Kind of(Class<?> type) {
+            if (Enum.class.isAssignableFrom(type) || PartLayout.isValue(type)) {
+                return VALUE;
+            }
+            if (Marked.class.isAssignableFrom(type)) {
+                return WOVEN;
+            }
+            return type.isArray() || TypeRules.isJdk(type) || Proxy.isProxyClass(type) ? OF_JDK : UNWOVEN;
+        }
+    }
+
     /** The fields of a class that may lead to a part. */
-    private record References(List<Field> ofInstances, List<Field> ofClass) {
+    private record References(Kind kind, List<Field> ofInstances, List<Field> ofClass) {
         static References of(Class<?> type) {
-            References found = new References(new ArrayList<>(), new ArrayList<>());
+            References found = new References(Kind.of(type), new ArrayList<>(), new ArrayList<>());
             try {
                 for (Class<?> each = type; each != null && isSearched(each); each = each.getSuperclass()) {
                     for (Field field : each.getDeclaredFields()) {
@@ -109,18 +127,31 @@ final class KeptParts {
         }
         List<Object> parts = new ArrayList<>();
         for (int i = 0; i < search.reached.size(); i++) {
-            Object next = search.reached.get(i);
-            if (StateParts.isKnown(owners, next)) {
-                parts.add(next);
-            } else if (Keeper.of(next) != null) {
-                continue;
-            }
-            InstanceLock lock = next instanceof Tracked tracked ? tracked.reknit$lock() : null;
-            if (lock == null || lock.listener() == null) {
-                search.follow(next);
-            }
+            search.visit(search.reached.get(i), owners, parts);
         }
         return parts;
+    }
+
+    private void visit(Object object, List<StateParts> owners, List<Object> parts) {
+        References references = REFERENCES.get(object.getClass());
+        if (references.kind() == Kind.VALUE || !seen.add(object)) {
+            return;
+        }
+        Object storage = references.kind() == Kind.OF_JDK ? Touches.storage(object) : object;
+        boolean isPart = StateParts.isKnown(owners, storage);
+        if (isPart) {
+            parts.add(storage);
+        }
+        if (references.kind() == Kind.UNWOVEN) {
+            read(references.ofInstances(), object);
+        } else if (budget > 0 && (references.kind() == Kind.OF_JDK || isEntered(object, isPart))) {
+            follow(storage);
+        }
+    }
+
+    private static boolean isEntered(Object woven, boolean isPart) {
+        InstanceLock lock = woven instanceof Tracked tracked ? tracked.reknit$lock() : null;
+        return (lock == null || lock.listener() == null) && (isPart || Keeper.of(woven) == null);
     }
 
     private void follow(Object object) {
@@ -170,8 +201,8 @@ final class KeptParts {
     }
 
     private void add(@Nullable Object reference) {
-        if (reference != null && budget-- > 0 && seen.add(reference)) {
-            reached.add(Touches.storage(reference));
+        if (reference != null && budget-- > 0) {
+            reached.add(reference);
         }
     }
 }
