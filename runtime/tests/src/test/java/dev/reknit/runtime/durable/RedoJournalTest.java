@@ -211,6 +211,20 @@ class RedoJournalTest {
     }
 
     @Test
+    void log_isNotPrunedBeyondTheNewestCheckpoint() {
+        Book book = new Book("one");
+        book.put("a", 1);
+        for (int i = 0; i < 20; i++) {
+            store().append(200, to -> to.put(new byte[500]), Durability.SYNC);
+        }
+
+        Checkpoints.checkpoint(book);
+
+        assertThat(store().first())
+                .isLessThanOrEqualTo(store().snapshots().get(0).position() + 1);
+    }
+
+    @Test
     void gapInTheChain_failsRecovery() {
         Book book = new Book("one");
         book.put("a", 1);

@@ -126,9 +126,11 @@ public final class CheckpointIndex {
      */
     public synchronized long neededFrom(LogIndex index, long end) {
         long from = end;
+        long newest = 0;
         Set<Long> checkpointed = new HashSet<>();
         for (List<StoredCheckpoint> each : byObject.values()) {
             StoredCheckpoint oldest = each.get(0);
+            newest = Math.max(newest, each.get(each.size() - 1).position());
             LoggedObject logged = index.find(each.get(each.size() - 1).header().number());
             if (logged != null) {
                 checkpointed.add(logged.number());
@@ -142,6 +144,7 @@ public final class CheckpointIndex {
                 from = Math.min(from, each.first());
             }
         }
-        return from;
+        // Verification takes a log that starts after all checkpoints for one that has lost segments.
+        return Math.min(from, newest + 1);
     }
 }
