@@ -17,14 +17,17 @@ public final class InjectedFields {
 
     private static final String EPHEMERAL = "Ldev/reknit/Ephemeral;";
 
+    /** Lets the Spring Boot starter verify that the field holds a bean. Reflection ignores it without the starter. */
+    private static final String ASSUMED_BEAN = "Ldev/reknit/spring/AssumedBean;";
+
+    private static final String AUTOWIRED = "Lorg/springframework/beans/factory/annotation/Autowired;";
+    private static final String PERSISTENCE_CONTEXT = "Ljakarta/persistence/PersistenceContext;";
+
     /** Distinguished from a written annotation by identity. */
     private static final AnnotationModel IMPLIED = new AnnotationModel(EPHEMERAL, Map.of());
 
-    private static final Set<String> INJECTING = Set.of(
-            "Lorg/springframework/beans/factory/annotation/Autowired;",
-            "Ljakarta/inject/Inject;",
-            "Ljakarta/annotation/Resource;",
-            "Ljakarta/persistence/PersistenceContext;");
+    private static final Set<String> INJECTING =
+            Set.of(AUTOWIRED, "Ljakarta/inject/Inject;", "Ljakarta/annotation/Resource;", PERSISTENCE_CONTEXT);
     private static final List<String> COMPONENTS =
             List.of("Lorg/springframework/stereotype/", "Lorg/springframework/web/bind/annotation/RestController;");
 
@@ -35,7 +38,6 @@ public final class InjectedFields {
             "Ljava/net/http/HttpClient;",
             "Ljava/util/concurrent/Executor",
             "Ljava/util/concurrent/ScheduledExecutor",
-            "Ljava/util/function/",
             "Lorg/springframework/jdbc/",
             "Lorg/springframework/web/",
             "Lorg/springframework/context/",
@@ -83,7 +85,7 @@ public final class InjectedFields {
                 || !mayBeBean(field)) {
             return false;
         }
-        boolean injected = hasAny(field.annotations(), INJECTING);
+        boolean injected = hasAny(field.annotations(), injecting(field, type));
         for (MethodModel method : type.methods()) {
             for (MethodModel.FieldWrite write : method.writes()) {
                 if (write.field().equals(field.name())) {
@@ -99,7 +101,7 @@ public final class InjectedFields {
 
     private static boolean injects(MethodModel method, FieldModel field, ClassModel type) {
         if (!method.name().equals("<init>")) {
-            return hasAny(method.annotations(), INJECTING);
+            return hasAny(method.annotations(), injecting(field, type));
         }
         int constructors = 0;
         for (MethodModel each : type.methods()) {
@@ -110,8 +112,15 @@ public final class InjectedFields {
                 .isEmpty();
         return startsWithAny(field.descriptor(), SERVICES)
                 || (singleton
-                        && (hasAny(method.annotations(), INJECTING)
+                        && (hasAny(method.annotations(), injecting(field, type))
                                 || (constructors == 1 && hasAny(type.annotations(), COMPONENTS))));
+    }
+
+    /** Other containers share the standard annotations, and by default inject a new object, which is state. */
+    private static Set<String> injecting(FieldModel field, ClassModel type) {
+        return hasAny(type.annotations(), COMPONENTS) || startsWithAny(field.descriptor(), SERVICES)
+                ? INJECTING
+                : Set.of(AUTOWIRED, PERSISTENCE_CONTEXT);
     }
 
     private static boolean mayBeBean(FieldModel field) {
@@ -122,7 +131,9 @@ public final class InjectedFields {
                 type = signature.substring(each.length()).replace("+", "");
             }
         }
-        return startsWithAny(type, SERVICES) || (type.startsWith("L") && !type.startsWith("Ljava/"));
+        return startsWithAny(type, SERVICES)
+                || type.startsWith("Ljava/util/function/")
+                || (type.startsWith("L") && !type.startsWith("Ljava/"));
     }
 
     private static boolean hasAny(List<AnnotationModel> annotations, Iterable<String> prefixes) {
@@ -148,6 +159,9 @@ public final class InjectedFields {
         FieldModel field = type.field(name).orElse(null);
         if (into != null && field != null && field.annotation(EPHEMERAL).orElse(null) == IMPLIED) {
             into.visitAnnotation(EPHEMERAL, true).visitEnd();
+            if (!startsWithAny(field.descriptor(), SERVICES)) {
+                into.visitAnnotation(ASSUMED_BEAN, true).visitEnd();
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.StoredGraph.Piece;
+import dev.reknit.runtime.internal.Host;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -537,6 +538,17 @@ public final class GraphDecoding {
         }
         refill(number, empty);
         return empty;
+    }
+
+    /**
+     * Returns whether the object in a final field receives its saved data. A container's bean does only if the root
+     * holds it; it then remains state, because the next checkpoint would otherwise discard that data.
+     */
+    boolean claim(int holder, @Nullable Object there) {
+        if (there instanceof Saveable && SaveableSerializer.isInjected(there) && slots.objects[holder] == root) {
+            Host.keepAsState(there);
+        }
+        return !SaveableSerializer.isInjected(there);
     }
 
     /** Takes what a final field refers to as the object with a number. */

@@ -165,7 +165,7 @@ public final class StateReader extends ByteInput {
         if (changed != null && !changed.goToNext(this)) {
             return;
         }
-        if (at < end && bytes[at] == Tag.OBJECT && !SaveableSerializer.isInjected(there)) {
+        if (at < end && bytes[at] == Tag.OBJECT && graph.claim(slot, there)) {
             at++;
             graph.refill(number(), there);
         } else {

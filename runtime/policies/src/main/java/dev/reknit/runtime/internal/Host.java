@@ -18,6 +18,9 @@ public final class Host {
     private static final List<Host> OPEN = new CopyOnWriteArrayList<>();
     private static final Map<Component, Host> OWNERS = new ConcurrentHashMap<>();
 
+    /** Parts of durable objects, which remain state if a container also manages them. */
+    private static final Set<Component> STATE = ConcurrentHashMap.newKeySet();
+
     /** The class names of components, which spare other objects the allocation of a key. */
     private static final Set<String> TYPES = ConcurrentHashMap.newKeySet();
 
@@ -39,13 +42,24 @@ public final class Host {
 
     /** Records that the container manages an object, without keeping that reachable. */
     public void manage(Object component) {
-        for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
-            OWNERS.remove(each);
-        }
+        removeCollected();
         if (!component.getClass().getName().startsWith("java.")) {
             TYPES.add(component.getClass().getName());
         }
         OWNERS.put(new Component(component, COLLECTED), this);
+    }
+
+    /** Records that an object is part of a durable one, and so no {@linkplain #isComponent component}. */
+    public static void keepAsState(Object part) {
+        removeCollected();
+        STATE.add(new Component(part, COLLECTED));
+    }
+
+    private static void removeCollected() {
+        for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
+            OWNERS.remove(each);
+            STATE.remove(each);
+        }
     }
 
     /** Returns whether an object is a container's singleton or proxy. Objects of the JDK's classes count as data. */
@@ -56,7 +70,11 @@ public final class Host {
         Class<?> type = object.getClass();
         return object instanceof Proxy
                 || type.getName().contains("$$SpringCGLIB$$")
-                || (TYPES.contains(type.getName()) && OWNERS.containsKey(new Component(object, null)));
+                || (TYPES.contains(type.getName()) && isManagedOnly(new Component(object, null)));
+    }
+
+    private static boolean isManagedOnly(Component key) {
+        return OWNERS.containsKey(key) && !STATE.contains(key);
     }
 
     /** Reports that the current thread begins to close the container. */
