@@ -12,6 +12,9 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.Resource;
@@ -34,11 +37,22 @@ final class ApplicationClasses {
             Class<?> type = context.getType(each, false);
             if (type != null && Proxy.isProxyClass(type)) {
                 found.addAll(List.of(type.getInterfaces()));
-            } else if (type != null) {
-                found.add(ClassUtils.getUserClass(type));
+            }
+            Class<?> own = classOf(each, context.getBeanFactory());
+            if (own != null && !Proxy.isProxyClass(own)) {
+                found.add(own);
             }
         }
         return found.stream().filter(WeavingCheck::isOfApplication).toList();
+    }
+
+    /** Returns the class behind a bean's proxies without creating the bean, or null if it is unknown. */
+    static @Nullable Class<?> classOf(String name, ConfigurableListableBeanFactory beans) {
+        Class<?> type = beans.getType(name, false);
+        if (type != null && Proxy.isProxyClass(type) && beans.getSingleton(name) instanceof Advised proxy) {
+            type = AopProxyUtils.ultimateTargetClass(proxy);
+        }
+        return type == null ? null : ClassUtils.getUserClass(type);
     }
 
     /**

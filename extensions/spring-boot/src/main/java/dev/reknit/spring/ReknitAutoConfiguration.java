@@ -1,7 +1,6 @@
 package dev.reknit.spring;
 
 import dev.reknit.spring.ReknitProperties.Transactions;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -39,7 +38,7 @@ public class ReknitAutoConfiguration {
     }
 
     @Bean(WeavingCheck.BEAN)
-    static WeavingCheck reknitWeavingCheck(ListableBeanFactory beans, ReknitProperties properties) {
+    static WeavingCheck reknitWeavingCheck(ConfigurableListableBeanFactory beans, ReknitProperties properties) {
         return new WeavingCheck(beans, properties.weaving().check());
     }
 

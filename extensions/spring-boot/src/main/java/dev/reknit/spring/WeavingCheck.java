@@ -17,9 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.util.ClassUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
  * Reports annotated beans whose classes are not woven, which shows in the lack of {@code reknit$} members.
@@ -50,10 +49,10 @@ final class WeavingCheck implements SmartInitializingSingleton {
     private static final List<Class<? extends Annotation>> OF_STATE =
             List.of(Checkpointed.class, Journaled.class, Atomic.class, Replicated.class);
 
-    private final ListableBeanFactory beans;
+    private final ConfigurableListableBeanFactory beans;
     private final Check check;
 
-    WeavingCheck(ListableBeanFactory beans, Check check) {
+    WeavingCheck(ConfigurableListableBeanFactory beans, Check check) {
         this.beans = beans;
         this.check = check;
     }
@@ -65,9 +64,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
         }
         Set<String> unwoven = new TreeSet<>();
         for (String each : beans.getBeanDefinitionNames()) {
-            Class<?> type = beans.getType(each, false);
-            Class<?> own = type == null ? null : ClassUtils.getUserClass(type);
-            for (; own != null; own = own.getSuperclass()) {
+            for (Class<?> own = ApplicationClasses.classOf(each, beans); own != null; own = own.getSuperclass()) {
                 if (isNotWoven(own)) {
                     unwoven.add(own.getName());
                 }

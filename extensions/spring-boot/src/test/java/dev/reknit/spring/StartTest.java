@@ -10,9 +10,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
@@ -106,6 +109,17 @@ class StartTest {
         assertThat(starts("--reknit.weaving.check=fail")).isFalse();
 
         assertThat(output).contains("APPLICATION FAILED TO START", "not woven: " + Mirror.class.getName());
+    }
+
+    @Test
+    void beanBehindAnInterfaceProxyIsNotWoven_failsTheStartIfAskedTo() {
+        Remote proxy = ProxyFactory.getProxy(Remote.class, new SingletonTargetSource(new Mirror()));
+
+        new ApplicationContextRunner()
+                .withUserConfiguration(ReknitAutoConfiguration.class)
+                .withBean(Remote.class, () -> proxy)
+                .withPropertyValues("reknit.weaving.check=fail")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining(Mirror.class.getName()));
     }
 
     @ParameterizedTest
