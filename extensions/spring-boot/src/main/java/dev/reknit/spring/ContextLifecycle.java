@@ -80,7 +80,7 @@ final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<C
         } else if (MergedAnnotations.from(bean.getClass(), MergedAnnotations.SearchStrategy.SUPERCLASS)
                 .isPresent(Checkpointed.class)) {
             beans.registerDependentBean(SHUTDOWN, name);
-            new DurableFields(beans, name).examine(bean);
+            new DurableFields(beans).examine(bean);
         }
         return postProcessAfterInitialization(bean, name);
     }

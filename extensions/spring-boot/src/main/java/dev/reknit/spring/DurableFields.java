@@ -10,18 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ReflectionUtils;
 
-/**
- * Separates a durable bean's own data from the singletons injected into it, which the weaver can only estimate.
- *
- * @param name the durable bean's name
- */
-record DurableFields(ConfigurableListableBeanFactory beans, String name) {
+/** Separates a durable bean's own data from the singletons injected into it, which the weaver can only estimate. */
+record DurableFields(ConfigurableListableBeanFactory beans) {
     /** Rejects data in fields that are not saved, and keeps parts saved that the application later exposes as beans. */
     void examine(Object bean) {
         ReflectionUtils.doWithFields(bean.getClass(), field -> {
@@ -54,7 +51,7 @@ record DurableFields(ConfigurableListableBeanFactory beans, String name) {
                     .toClass();
             boolean ofBeans = Modifier.isAbstract(type.getModifiers())
                     || AnnotatedElementUtils.hasAnnotation(type, Component.class);
-            if (!ofBeans || isInjectedSingleton(value)) {
+            if (!ofBeans || isSingleton(value)) {
                 throw notSaved(field, "an empty collection of " + type.getName());
             }
         }
@@ -78,16 +75,14 @@ record DurableFields(ConfigurableListableBeanFactory beans, String name) {
                 && !(value instanceof Enum)
                 && !type.isAnnotationPresent(Checkpointed.class)
                 && !Host.isComponent(value)
-                && !isInjectedSingleton(value);
+                && !isSingleton(value);
     }
 
     /** Finds those that no post-processor has seen: registered instances, mocks, and early references in a cycle. */
-    private boolean isInjectedSingleton(Object value) {
-        return Stream.of(beans.getDependenciesForBean(name))
-                .anyMatch(each -> beans.containsBean(each)
-                        && beans.isSingleton(each)
-                        && beans.isTypeMatch(each, value.getClass())
-                        && beans.getBean(each) == value);
+    private boolean isSingleton(Object value) {
+        return Stream.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, value.getClass(), false, false))
+                .anyMatch(each ->
+                        value == (beans.containsLocalBean(each) ? beans.getSingleton(each) : beans.getBean(each)));
     }
 
     private static IllegalStateException notSaved(Field field, String content) {
