@@ -3,6 +3,9 @@ package dev.reknit.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.StoreBean;
+import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.store.Stores;
 import java.io.IOException;
@@ -22,7 +25,9 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /** Schema, data sources, and the messages for a wrong setup. */
@@ -122,6 +127,31 @@ class SetupTest {
             instance.environment.configuration().remove("reknit.locks.url");
             assertNoSecret(() -> Instance.LOCK.run(() -> {}));
             assertThat(instance.events.all().toString()).contains("pasword").doesNotContain(SECRET);
+        }
+    }
+
+    /** JMX and the endpoints show these views, beans and events. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void passwordOfARunningStore_isInNoMeterViewOrBean(boolean pooled) {
+        String login = url + ";USER=shop;PASSWORD=" + SECRET;
+        Wire wire = new Wire(new DriverManagerDataSource(login));
+        try (Instance instance = new Instance(login, pooled).set("store.default.timeout", "2s")) {
+            DataSources.of(instance.environment).register("main", wire);
+            Till till = WovenClasses.make(Till.class, "DurableTill");
+            Instance.LOCK.run(() -> till.deposit(1));
+            if (pooled) {
+                wire.setDown(true);
+                assertNoSecret(() -> till.deposit(1));
+            }
+            StringBuilder shown = new StringBuilder(instance.environment.view().toJson());
+            instance.environment.metrics().meters().forEach(each -> shown.append(each.tags()));
+            instance.events.all().forEach(each -> shown.append(Events.line(each)));
+            Object account = new DirectFieldAccessor(till).getPropertyValue("account");
+            StoreBean bean = new StoreBean(DurableObject.of(account).store());
+            shown.append(bean.getWhere()).append(bean.getOutage());
+            wire.setDown(false);
+            assertThat(shown).contains("jdbc:h2:mem:").doesNotContain(SECRET);
         }
     }
 
