@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +143,12 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
                 }
             }
         }
+    }
+
+    /** As {@link SpringConnections#watchCompletion}. */
+    @Nullable
+    BooleanSupplier watchCompletion() {
+        return spring == null ? null : spring.watchCompletion();
     }
 
     boolean isOneOfSeveral() {

@@ -55,6 +55,9 @@ abstract class DecidingTransaction implements OuterTransaction {
 
     private @Nullable CommitUnknownException unknown;
 
+    /** The failure by which the database has discarded earlier statements, if any. */
+    private @Nullable SQLException aborted;
+
     DecidingTransaction(AtomicDataSource source) {
         this.source = source;
     }
@@ -132,6 +135,19 @@ abstract class DecidingTransaction implements OuterTransaction {
         statements++;
     }
 
+    /** The application may catch the failure and continue, so the commit has to know what it has undone. */
+    final void failed(SQLException failure) {
+        try {
+            if (aborted == null
+                    && statements > 1
+                    && onConnection(connection -> SqlAdvice.restartsTransaction(connection, failure))) {
+                aborted = failure;
+            }
+        } catch (SQLException broken) {
+            aborted = failure;
+        }
+    }
+
     final void checkNotRolledBack() throws SQLException {
         if (isRolledBack) {
             throw new SQLException("the transaction of " + unit + " was rolled back, and the rest of the call will be"
@@ -204,6 +220,9 @@ abstract class DecidingTransaction implements OuterTransaction {
         DecidingTransaction writer = null;
         try {
             for (DecidingTransaction each : group) {
+                if (each.aborted != null) {
+                    throw each.aborted;
+                }
                 if (group.size() > 1 && each.mayHaveWritten()) {
                     if (writer != null) {
                         throw new RefusedCallException(

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class JoinedConnection implements InvocationHandler {
     private @Nullable Connection own;
     private @Nullable JoinedTransaction joined;
     private @Nullable Map<Savepoint, UnitMark> savepoints;
+    private @Nullable BooleanSupplier isAfterCompletion;
     private Mode mode = Mode.AUTO_COMMIT;
     private Progress progress = Progress.BEGUN;
     private UnitMark began = UnitMark.now();
@@ -106,6 +108,9 @@ final class JoinedConnection implements InvocationHandler {
                 break;
             case "commit", "rollback":
                 if (first == null) {
+                    if (!isAfterCompletion()) {
+                        isAfterCompletion = source.watchCompletion();
+                    }
                     end(method.getName().equals("commit"));
                     return null;
                 }
@@ -126,7 +131,8 @@ final class JoinedConnection implements InvocationHandler {
         }
         JoinedTransaction transaction = transaction();
         Connection connection = transaction == null ? own() : transaction.connection();
-        Object result = WatchedStatement.forward(self, connection, method, given, step -> on(connection, step));
+        Object result =
+                WatchedStatement.forward(self, connection, method, given, step -> on(connection, step), this::failed);
         if (result instanceof Savepoint set) {
             savepoints = savepoints == null ? new WeakHashMap<>() : savepoints;
             savepoints.put(set, UnitMark.now());
@@ -171,6 +177,12 @@ final class JoinedConnection implements InvocationHandler {
             transaction.on(step);
         }
         advance(step.isUpdate() ? Progress.UPDATED : Progress.USED);
+    }
+
+    private void failed(SQLException failure) {
+        if (joined != null && !joined.isOver()) {
+            joined.failed(failure);
+        }
     }
 
     private void advance(Progress to) {
@@ -276,9 +288,24 @@ final class JoinedConnection implements InvocationHandler {
         return joined;
     }
 
-    /** Returns the application's transaction, for the unit of an atomic method that is called inside it. */
+    private boolean isAfterCompletion() {
+        return isAfterCompletion != null && isAfterCompletion.getAsBoolean();
+    }
+
+    /**
+     * Returns the application's transaction, for the unit of an atomic method that is called inside it. Returns null in
+     * Spring's callbacks after a transaction: they still get its connection, but nobody will commit that.
+     */
+    @Nullable
     JoinedTransaction begunTransaction() throws SQLException {
         JoinedTransaction begun = live();
+        if (begun == null && isAfterCompletion()) {
+            if (isUsed()) {
+                endAlone(true); // A failure of the method must not undo the callback's earlier statements.
+            }
+            mode = Mode.POOL_DEFAULT;
+            return null;
+        }
         if (begun == null) {
             begun = new JoinedTransaction(source, this, own());
             begun.start();

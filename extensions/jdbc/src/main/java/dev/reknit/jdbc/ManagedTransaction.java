@@ -59,7 +59,8 @@ final class ManagedTransaction extends DecidingTransaction implements Synchroniz
         Connection connection = enlisted(opener);
         return WatchedStatement.proxy(
                 Connection.class,
-                (self, method, given) -> WatchedStatement.forward(self, connection, method, given, this::on));
+                (self, method, given) ->
+                        WatchedStatement.forward(self, connection, method, given, this::on, this::failed));
     }
 
     @Override

@@ -3,9 +3,12 @@ package dev.reknit.jdbc;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +25,17 @@ final class SpringConnections {
     private final MethodHandle hasResource;
     private final MethodHandle getConnection;
     private final MethodHandle releaseConnection;
+    private final Class<?> synchronization;
+    private final Method isSynchronized;
+    private final Method register;
+    private final Method resources;
 
     private SpringConnections(Class<?> transactions, Class<?> connections) throws ReflectiveOperationException {
+        synchronization = Class.forName(
+                transactions.getPackageName() + ".TransactionSynchronization", false, transactions.getClassLoader());
+        isSynchronized = transactions.getMethod("isSynchronizationActive");
+        register = transactions.getMethod("registerSynchronization", synchronization);
+        resources = transactions.getMethod("getResourceMap");
         MethodHandles.Lookup lookup = MethodHandles.publicLookup();
         hasResource =
                 lookup.findStatic(transactions, "hasResource", MethodType.methodType(boolean.class, Object.class));
@@ -74,6 +86,43 @@ final class SpringConnections {
             return source.getClass().getMethod(getter).invoke(source);
         } catch (ReflectiveOperationException absent) {
             return null;
+        }
+    }
+
+    /**
+     * Returns a condition that holds while the callbacks after the current transaction run; null without a transaction.
+     * Spring itself reports the transaction as active until they have returned.
+     */
+    @Nullable
+    BooleanSupplier watchCompletion() {
+        List<?> holders = (boolean) call(isSynchronized) ? connectionHolders() : List.of();
+        if (holders.isEmpty()) {
+            return null;
+        }
+        AtomicBoolean completed = new AtomicBoolean();
+        call(register, WatchedStatement.proxy(synchronization, (self, method, given) -> switch (method.getName()) {
+            case "afterCommit", "afterCompletion" -> completed.getAndSet(true);
+            case "getOrder" -> Integer.MIN_VALUE;
+            case "equals" -> self == given[0];
+            case "hashCode", "toString" -> method.invoke(completed);
+            default -> null;
+        }));
+        return () -> completed.get() && connectionHolders().containsAll(holders);
+    }
+
+    private List<?> connectionHolders() {
+        Map<?, ?> bound = (Map<?, ?>) call(resources);
+        return bound.keySet().stream()
+                .filter(DataSource.class::isInstance)
+                .map(bound::get)
+                .toList();
+    }
+
+    private static Object call(Method method, Object... arguments) {
+        try {
+            return method.invoke(null, arguments);
+        } catch (ReflectiveOperationException failure) {
+            throw new IllegalStateException("Cannot inspect Spring's transaction", failure);
         }
     }
 

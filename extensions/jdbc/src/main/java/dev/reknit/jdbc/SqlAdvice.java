@@ -1,6 +1,7 @@
 package dev.reknit.jdbc;
 
 import dev.reknit.runtime.internal.Redaction;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientException;
@@ -26,6 +27,10 @@ final class SqlAdvice {
     private static final Set<Integer> PASSING_IN_MYSQL = Set.of(1020, 1114, 1205, 1290, 1317, 1836, 1927, 4031);
 
     private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
+    private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
+
+    /** A row has changed since the snapshot; the lock table is full. */
+    private static final Set<Integer> ROLLBACKS_IN_MYSQL = Set.of(1020, 1206);
 
     private static final String RIGHTS = ". Grant the user select, insert, update and delete on the reknit_ tables."
             + " If they are missing, create them with the DDL in the reknit-jdbc jar, or grant create on the schema";
@@ -64,6 +69,29 @@ final class SqlAdvice {
         return isDuplicateKey(failure)
                 || state(failure).startsWith("40")
                 || (state(failure).startsWith("42") && !state(failure).equals("42P05"));
+    }
+
+    /**
+     * Whether the whole transaction was rolled back, and the next statement silently begins another: after a deadlock,
+     * or a reconnect by the driver. PostgreSQL rejects further statements instead.
+     */
+    static boolean restartsTransaction(Connection connection, SQLException failure) throws SQLException {
+        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
+            return false;
+        }
+        for (Throwable each : failure) {
+            if (each instanceof SQLException sql && isRollback(connection, sql)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isRollback(Connection connection, SQLException failure) throws SQLException {
+        if (failure.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL) { // MySQL's driver gives it the state of a deadlock.
+            return Sql.number(connection, "select @@innodb_rollback_on_timeout + 0") != 0;
+        }
+        return state(failure).matches("40...|08...|25S03") || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());
     }
 
     /** Whether a table is not there. */

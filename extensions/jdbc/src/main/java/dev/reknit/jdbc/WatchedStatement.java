@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * an update count, and is assumed to write. Any other is a <em>query</em>, and only the database knows whether it wrote.
  *
  * @param shown the connection as the application sees it
+ * @param failures receives the exceptions of the driver
  */
-record WatchedStatement(Object shown, Statement statement, Watcher watcher) implements InvocationHandler {
+record WatchedStatement(Object shown, Statement statement, Watcher watcher, Consumer<SQLException> failures)
+        implements InvocationHandler {
     /** The steps of an execution. */
     enum Step {
         BEFORE_UPDATE,
@@ -42,7 +45,12 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher) impl
 
     /** Calls a method of a connection, and watches the statement that it may return. */
     static @Nullable Object forward(
-            Object shown, Connection to, Method method, @Nullable Object @Nullable [] given, Watcher watcher)
+            Object shown,
+            Connection to,
+            Method method,
+            @Nullable Object @Nullable [] given,
+            Watcher watcher,
+            Consumer<SQLException> failures)
             throws Throwable {
         if (method.getName().equals("unwrap")
                 || (given != null && Arrays.asList(given).contains(ResultSet.CONCUR_UPDATABLE))) {
@@ -50,7 +58,7 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher) impl
         }
         Object result = call(to, shown, method, given);
         return result instanceof Statement made
-                ? proxy(method.getReturnType(), new WatchedStatement(shown, made, watcher))
+                ? proxy(method.getReturnType(), new WatchedStatement(shown, made, watcher, failures))
                 : result;
     }
 
@@ -66,7 +74,7 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher) impl
             }
             case "execute", "executeQuery" -> {
                 watcher.on(Step.BEFORE_QUERY);
-                Object result = call(statement, self, method, given);
+                Object result = observed(self, method, given);
                 watcher.on(Boolean.FALSE.equals(result) ? Step.WAS_UPDATE : Step.WAS_QUERY);
                 return result;
             }
@@ -75,7 +83,17 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher) impl
             case "unwrap" -> watcher.on(Step.EXPOSED);
             default -> {}
         }
-        return call(statement, self, method, given);
+        return observed(self, method, given);
+    }
+
+    private @Nullable Object observed(Object self, Method method, @Nullable Object @Nullable [] given)
+            throws Throwable {
+        try {
+            return call(statement, self, method, given);
+        } catch (SQLException failure) {
+            failures.accept(failure);
+            throw failure;
+        }
     }
 
     private static @Nullable Object call(Object target, Object self, Method method, @Nullable Object @Nullable [] given)

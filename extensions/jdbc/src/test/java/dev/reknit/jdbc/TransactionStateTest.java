@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.hibernate.SessionFactory;
@@ -31,11 +32,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Transactions whose state the SQL text does not show, on real pools and with several databases. */
@@ -282,6 +286,65 @@ abstract class TransactionStateTest {
         assertThat(program.till.other("new").balance()).isEqualTo(committed ? 1 : 0);
         atomically(() -> sell(8));
         assertBoth(committed ? 15 : 11);
+    }
+
+    @Test
+    void deadlockThatTheMethodCatches_failsTheCall() throws SQLException {
+        assumeFalse(url.startsWith("jdbc:postgresql"), "it aborts the transaction, as after any failed statement");
+        sql.execute("create table seat (id int primary key, taken int)");
+        sql.update("insert into seat values (1, 0), (2, 0)");
+        String take = "update seat set taken = 1 where id = ?";
+        try (Connection rival = new DriverManagerDataSource(url).getConnection()) {
+            rival.setAutoCommit(false);
+            // The older and larger transaction survives.
+            Sql.update(rival, "insert into ledger values (0)" + ", (0)".repeat(50));
+            Sql.update(rival, take, 2);
+            assertThatThrownBy(() -> atomically(() -> {
+                        sell(1);
+                        sql.update(take, 1);
+                        new Thread(new FutureTask<>(() -> Sql.update(rival, take, 1))).start();
+                        assertThatThrownBy(() -> sql.update(take, 2)).hasMessageContaining("Deadlock");
+                        sell(2);
+                    }))
+                    .isInstanceOf(StoreException.class)
+                    .hasMessageContaining("Deadlock");
+        }
+        atomically(() -> {
+            sell(4);
+            assertThatThrownBy(() -> sql.update("insert into seat values (1, 0)"))
+                    .isInstanceOf(DuplicateKeyException.class);
+        });
+        assertBoth(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callsAfterSpringsTransactionHasEnded_decideByThemselves(boolean autoCommit) {
+        restart(pool(url, autoCommit));
+        TransactionSynchronization listener = new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                program.till.deposit(1);
+                sql.update("insert into ledger values (1)");
+                failAfter(() -> sell(500));
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                sql.queryForList("select 1");
+                atomically(() -> sell(10));
+            }
+        };
+        for (boolean commits : new boolean[] {true, false}) {
+            spring.executeWithoutResult(status -> {
+                TransactionSynchronizationManager.registerSynchronization(listener);
+                atomically(() -> sell(100));
+                if (!commits) {
+                    status.setRollbackOnly();
+                }
+            });
+        }
+        assertBoth(121);
     }
 
     // ---- pools
