@@ -50,6 +50,8 @@ record TouchBarriers(MethodVisitor code, int log) {
             code.visitVarInsn(arguments[i].getOpcode(Opcodes.ILOAD), locals[i]);
             if (barriers[i + 1] == Barrier.CALLBACK) {
                 call("callback", arguments[i].getDescriptor(), arguments[i].getDescriptor());
+            } else if (barriers[i + 1] == Barrier.SUPPLYING) {
+                call("supplying", arguments[i].getDescriptor(), arguments[i].getDescriptor());
             } else {
                 touch(barriers[i + 1]);
             }

@@ -28,6 +28,9 @@ final class TouchRules {
             dev/reknit/runtime/state/ dev/reknit/runtime/journal/Recorded
             """);
 
+    /** Their methods that write to an argument all the same. */
+    private static final List<String> NOT_HARMLESS = words("appendReplacement appendTail formatTo");
+
     private static final List<String> HARMLESS_CLASSES =
             words("dev/reknit/runtime/durable/Outbox dev/reknit/runtime/durable/Checkpoints");
 
@@ -68,23 +71,28 @@ final class TouchRules {
             """);
 
     /** Prefixes of types that hand elements to functions, and do not change them. */
-    private static final List<String> PIPES =
-            words("java/util/stream/ java/util/Optional java/util/Iterator java/util/ListIterator");
+    private static final List<String> PIPES = words("""
+            java/util/stream/ java/util/Optional java/util/Iterator java/util/ListIterator
+            java/util/concurrent/CompletableFuture
+            """);
 
     private static final List<String> CALLBACKS = words("""
             java/util/function/Consumer java/util/function/BiConsumer java/util/function/Function
-            java/util/function/BiFunction java/util/function/UnaryOperator
+            java/util/function/BiFunction java/util/function/UnaryOperator java/util/function/BinaryOperator
+            java/util/function/Predicate java/util/function/ToIntFunction java/util/function/ToLongFunction
+            java/util/function/ToDoubleFunction
             """);
 
-    /** Methods of {@code Collections}, {@code Arrays} and queues that write to their first argument. */
+    /** Methods of {@code Collections}, {@code Arrays} and queues that write to their first argument, or wrap it. */
     private static final List<String> FILLING = words("""
-            sort parallelSort shuffle reverse swap rotate fill copy addAll replaceAll setAll drainTo
+            sort parallelSort shuffle reverse swap rotate fill copy addAll replaceAll setAll drainTo asLifoQueue
             """);
 
     /** Prefixes of the types, besides futures and executors, by which code runs or awaits tasks. */
     private static final List<String> TASKS = words("""
             java/lang/Thread$Builder java/util/concurrent/Completion java/util/concurrent/ForkJoin
             java/util/concurrent/FutureTask java/util/concurrent/CountDownLatch java/util/concurrent/StructuredTaskScope
+            java/util/concurrent/Semaphore java/util/concurrent/CyclicBarrier java/util/concurrent/Phaser
             """);
 
     private final ClassModel type;
@@ -103,6 +111,8 @@ final class TouchRules {
         /** To code that has none. */
         ESCAPING,
         CALLBACK,
+        /** A supplier of the collection that a collector fills. */
+        SUPPLYING,
         /** In place of the receiver's: the call hands work to another thread, waits for such work, or does both. */
         FORKING,
         JOINING,
@@ -148,7 +158,7 @@ final class TouchRules {
     Barrier @Nullable [] of(int opcode, String owner, String name, String descriptor) {
         if (!enabled
                 || COMPARING.contains(name)
-                || startsWithAny(owner, HARMLESS)
+                || (startsWithAny(owner, HARMLESS) && !NOT_HARMLESS.contains(name))
                 || HARMLESS_CLASSES.contains(owner)) {
             return null;
         }
@@ -182,13 +192,25 @@ final class TouchRules {
     }
 
     private static Barrier ofThreads(String owner, String name) {
-        boolean isTask = owner.equals("java/lang/Thread") || owner.endsWith("Future") || startsWithAny(owner, TASKS);
+        boolean isTask = owner.equals("java/lang/Thread")
+                || owner.endsWith("Future")
+                || startsWithAny(owner, TASKS)
+                || (owner.startsWith("java/") && owner.endsWith("BlockingQueue"));
         if (!isTask && !owner.endsWith("Executor") && !owner.endsWith("ExecutorService")) {
             return owner.startsWith("java/util/") && name.startsWith("parallel") ? Barrier.PARALLEL : Barrier.NONE;
         }
         return switch (name) {
-            case "execute", "submit", "start", "startVirtualThread", "fork" -> Barrier.FORKING;
-            case "get", "join", "await", "awaitTermination", "close" -> Barrier.JOINING;
+            case "execute", "submit", "schedule", "start", "startVirtualThread", "fork" -> Barrier.FORKING;
+            case "get",
+                    "join",
+                    "await",
+                    "awaitTermination",
+                    "close",
+                    "acquire",
+                    "tryAcquire",
+                    "take",
+                    "poll",
+                    "arriveAndAwaitAdvance" -> Barrier.JOINING;
             case "invoke", "invokeAll", "invokeAny" -> Barrier.PARALLEL;
             default -> name.endsWith("Async") ? Barrier.FORKING : Barrier.NONE;
         };
@@ -239,11 +261,24 @@ final class TouchRules {
                 String argument = arguments[i].getInternalName();
                 if ((i == 0 && fills) || (isMutable(argument) && !argument.equals("java/util/Date"))) {
                     barriers[i + 1] = Barrier.WRITING;
-                } else if (!isStatic && CALLBACKS.contains(argument) && (isContainer || startsWithAny(owner, PIPES))) {
-                    barriers[i + 1] = Barrier.CALLBACK;
+                } else if (isContainer || startsWithAny(owner, PIPES)) {
+                    barriers[i + 1] = ofFunction(owner, argument);
                 }
             }
         }
+    }
+
+    /** The barrier of an argument that the JDK calls, if it is a function. */
+    private static Barrier ofFunction(String owner, String argument) {
+        if (CALLBACKS.contains(argument)) {
+            return Barrier.CALLBACK;
+        }
+        if (owner.equals("java/util/stream/Collectors") && argument.equals("java/util/function/Supplier")) {
+            return Barrier.SUPPLYING;
+        }
+        return argument.startsWith("java/util/function/") || argument.equals("java/lang/Runnable")
+                ? Barrier.CALLING
+                : Barrier.NONE;
     }
 
     private void ofApplication(String owner, String name, String descriptor, Barrier[] barriers) {

@@ -29,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the parts that unwoven code has kept from earlier, such as the array of a histogram or the bean of a binder.
  * A service may lead to the whole program, so the search is breadth-first and bounded. It reads fields and plain
- * collections only, and so runs no application code and takes no lock.
+ * collections only, and so runs no application code and takes no lock. A collection beyond the bound is read only if
+ * its first elements show it to be an index of untracked parts.
  */
 final class KeptParts {
     private static final int MAX_REFERENCES = 128;
+    private static final int SAMPLE = 16;
 
     private static final Set<Class<?>> PLAIN = Set.of(
             ArrayList.class,
@@ -54,11 +56,14 @@ final class KeptParts {
         }
     };
 
+    private final List<StateParts> owners;
     private final List<Object> reached = new ArrayList<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(MAX_REFERENCES));
     private int budget = MAX_REFERENCES;
 
-    private KeptParts() {}
+    private KeptParts(List<StateParts> owners) {
+        this.owners = owners;
+    }
 
     /** Decided once for each class, since a failing {@code instanceof} with an interface is slow. */
     private enum Kind {
@@ -119,7 +124,7 @@ final class KeptParts {
 
     /** Returns the parts near a holder. It does not look into a durable object, whose methods have barriers. */
     static List<Object> in(Object holder, List<StateParts> owners) {
-        KeptParts search = new KeptParts();
+        KeptParts search = new KeptParts(owners);
         if (holder instanceof Class<?> type) {
             search.read(REFERENCES.get(type).ofClass(), null);
         } else {
@@ -127,12 +132,12 @@ final class KeptParts {
         }
         List<Object> parts = new ArrayList<>();
         for (int i = 0; i < search.reached.size(); i++) {
-            search.visit(search.reached.get(i), owners, parts);
+            search.visit(search.reached.get(i), parts);
         }
         return parts;
     }
 
-    private void visit(Object object, List<StateParts> owners, List<Object> parts) {
+    private void visit(Object object, List<Object> parts) {
         References references = REFERENCES.get(object.getClass());
         if (references.kind() == Kind.VALUE || !seen.add(object)) {
             return;
@@ -156,11 +161,11 @@ final class KeptParts {
 
     private void follow(Object object) {
         if (object instanceof Object[] array) {
-            addAll(Arrays.asList(array));
+            addAll(object, Arrays.asList(array));
         } else if (object instanceof Collection<?> all && isPlain(all)) {
-            addAll(all);
+            addAll(object, all);
         } else if (object instanceof Map<?, ?> map && isPlain(map)) {
-            addAll(map.values());
+            addAll(object, map.values());
         } else if (object instanceof AtomicReference<?> reference) {
             add(reference.get());
         } else if (object instanceof Optional<?> optional) {
@@ -178,16 +183,38 @@ final class KeptParts {
                 || collection.getClass().getName().startsWith("java.util.ImmutableCollections");
     }
 
-    private void addAll(Collection<?> elements) {
+    private void addAll(Object container, Collection<?> elements) {
         try {
             if (elements.size() <= budget) {
                 for (Iterator<?> each = elements.iterator(); budget > 0 && each.hasNext(); ) {
                     add(each.next());
                 }
+            } else if (!StateParts.isKnown(owners, container) && isIndex(elements)) {
+                for (Object each : elements) {
+                    if (isUntrackedPart(each)) {
+                        reached.add(each);
+                    }
+                }
             }
         } catch (RuntimeException changing) {
             // Another thread uses the service.
         }
+    }
+
+    private boolean isIndex(Collection<?> elements) {
+        Iterator<?> each = elements.iterator();
+        for (int i = 0; i < SAMPLE && each.hasNext(); i++) {
+            if (isUntrackedPart(each.next())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isUntrackedPart(@Nullable Object object) {
+        return object != null
+                && PartLayout.of(object).role() == PartLayout.Role.MUTABLE
+                && StateParts.isKnown(owners, object);
     }
 
     private void read(List<Field> fields, @Nullable Object object) {

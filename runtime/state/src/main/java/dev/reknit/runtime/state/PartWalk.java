@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the mutable parts of locked durable objects that code can reach from an object. It stays out of other durable
- * objects, and looks into an unwoven object only if that is a part or the starting point: a service may lead to the
- * whole program. Runs while the log is {@linkplain UndoLog#pause paused}.
+ * objects, and follows an unwoven object only if that is a part or the starting point: a service may lead to the whole
+ * program, so others get a {@linkplain KeptParts bounded search}. Runs while the log is {@linkplain UndoLog#pause paused}.
  */
 final class PartWalk implements Codec.References {
     private final List<StateParts> owners;
@@ -112,7 +112,18 @@ final class PartWalk implements Codec.References {
                     owners.get(0).wrappedBy(object).forEach(this::add);
                 } else if (inPart || (depth == Depth.ALL && (isStart || !isService))) {
                     follow(object, layout);
+                } else if (depth == Depth.ALL && KeptParts.mayBeIn(object)) {
+                    addKept(object);
                 }
+            }
+        }
+    }
+
+    /** Leaves out the durable objects, which many services refer to: each call would copy the whole state. */
+    private void addKept(Object holder) {
+        for (Object each : KeptParts.in(holder, owners)) {
+            if (owners.stream().noneMatch(owner -> owner.root() == each)) {
+                add(each);
             }
         }
     }

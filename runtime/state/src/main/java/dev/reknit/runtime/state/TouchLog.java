@@ -2,10 +2,17 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
 import java.io.Serializable;
+import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +101,9 @@ public final class TouchLog {
     public static void passing(@Nullable Object argument, @Nullable Object callee, @Nullable UndoLog log) {
         if (log != null && argument != null && (callee == null || !hasBarriers(callee))) {
             log.touches().touch(argument, PartWalk.Depth.ALL);
+            if (argument instanceof Runnable || argument instanceof Callable || argument instanceof Supplier) {
+                log.touches().forking(); // The callee may submit it, and return a future.
+            }
         }
     }
 
@@ -132,9 +142,49 @@ public final class TouchLog {
                 : (first, second) -> code.apply(passed(first), passed(second));
     }
 
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T> @Nullable BinaryOperator<T> callback(@Nullable BinaryOperator<T> code, @Nullable UndoLog log) {
+        return code == null || !needsWrapper(code, log)
+                ? code
+                : (first, second) -> code.apply(passed(first), passed(second));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T> @Nullable Predicate<T> callback(@Nullable Predicate<T> code, @Nullable UndoLog log) {
+        return code == null || !needsWrapper(code, log) ? code : each -> code.test(passed(each));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T> @Nullable ToIntFunction<T> callback(@Nullable ToIntFunction<T> code, @Nullable UndoLog log) {
+        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsInt(passed(each));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T> @Nullable ToLongFunction<T> callback(@Nullable ToLongFunction<T> code, @Nullable UndoLog log) {
+        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsLong(passed(each));
+    }
+
+    /** As {@link #callback(Consumer, UndoLog)}. */
+    public static <T> @Nullable ToDoubleFunction<T> callback(
+            @Nullable ToDoubleFunction<T> code, @Nullable UndoLog log) {
+        return code == null || !needsWrapper(code, log) ? code : each -> code.applyAsDouble(passed(each));
+    }
+
+    /** Wraps the supplier of a collection that a collector fills, since it may return an existing one. */
+    public static <T> @Nullable Supplier<T> supplying(@Nullable Supplier<T> code, @Nullable UndoLog log) {
+        if (code == null || log == null) {
+            return code;
+        }
+        return () -> {
+            T target = code.get();
+            writing(target, UndoLog.current());
+            return target;
+        };
+    }
+
     private static boolean needsWrapper(Object code, @Nullable UndoLog log) {
         calling(code, log);
-        return log != null && !hasBarriers(code);
+        return log != null && !hasBarriers(code) && code != Function.identity();
     }
 
     /** Looks the log up, since a stream may run later or on another thread. */

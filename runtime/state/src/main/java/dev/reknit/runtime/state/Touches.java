@@ -139,6 +139,9 @@ final class Touches {
         for (Object each : parts) {
             touch(each, Depth.OBJECT);
         }
+        if (parts.size() >= EXPENSIVE) {
+            owners.get(0).reportExpensive(place(), parts.size());
+        }
     }
 
     /** Code is changing an untracked object, through which it may hand a part to a service. */

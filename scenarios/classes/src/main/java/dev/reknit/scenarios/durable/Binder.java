@@ -6,10 +6,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** An application's helper that is not woven, and changes what it was given earlier. */
 final class Binder implements Runnable {
+    static final Function<Object, Integer> CLASSIFY = target -> {
+        change(target);
+        return 1;
+    };
+    static final ToIntFunction<Object> SCORE = CLASSIFY::apply;
+    static final Predicate<Object> REJECT = target -> CLASSIFY.apply(target) == 0;
+    static final BinaryOperator<Object> MERGE = (first, second) -> REJECT.test(second) ? first : second;
+
     private static List<Object> registered = List.of();
 
     private final Map<String, Object> targets = new HashMap<>();
@@ -23,6 +36,25 @@ final class Binder implements Runnable {
 
     Binder(Object target) {
         targets.put("only", target);
+    }
+
+    /** Keeps more targets than a search of its fields reads. */
+    static Runnable ofMany(List<?> all) {
+        List<Object> targets = new ArrayList<>(all);
+        targets.addAll(all);
+        return () -> change(targets.get(7));
+    }
+
+    static Supplier<Long> sequence(AtomicLong counter) {
+        return counter::incrementAndGet;
+    }
+
+    static void runAll(List<Binder> all) {
+        all.forEach(Binder::run);
+    }
+
+    static CompletableFuture<Void> start(Runnable task) {
+        return CompletableFuture.runAsync(task);
     }
 
     @Override

@@ -9,6 +9,8 @@ import dev.reknit.OnDivergence;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
+import java.time.LocalDate;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,11 +20,16 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -101,7 +108,18 @@ class Club {
         SERIALIZABLE_LAMBDA,
         SERIALIZABLE_REFERENCE,
         SERIALIZABLE_BOUND_REFERENCE,
-        CONSTRUCTOR_REFERENCE
+        CONSTRUCTOR_REFERENCE,
+        PREDICATE,
+        TO_INT,
+        REDUCTION,
+        CLASSIFIER,
+        STAGE,
+        SUPPLIER,
+        TO_COLLECTION,
+        MATCHER,
+        FORMATTER,
+        IN_UNWOVEN_ELEMENT,
+        KEPT_IN_LARGE_INDEX
     }
 
     /** Changes that other threads make while the call waits. */
@@ -113,7 +131,9 @@ class Club {
         MAPPER,
         BUFFER,
         HELPER,
-        HELPER_WITH_CAPTURED_ARRAY
+        HELPER_WITH_CAPTURED_ARRAY,
+        FUTURE_OF_HELPER,
+        PHASER
     }
 
     /** The same with command logging. */
@@ -163,6 +183,10 @@ class Club {
         index.put(int[].class, member.scores);
         index.put(Runnable.class, (Runnable) member.visits::incrementAndGet);
         index.put(Binder.class, new Binder(member));
+        index.put(Supplier.class, Binder.sequence(member.visits));
+        index.put(
+                Object.class,
+                Binder.ofMany(members.stream().map(each -> each.visits).toList()));
         Binder.register(member.visits);
     }
 
@@ -193,6 +217,16 @@ class Club {
                 CompletableFuture.runAsync(() -> view.put(0, (byte) 1)).join();
             case HELPER -> Binder.inBackground(() -> bytes[1]++);
             case HELPER_WITH_CAPTURED_ARRAY -> Binder.inBackground(() -> captured[1]++);
+            case FUTURE_OF_HELPER -> Binder.start(() -> view.put(0, (byte) 1)).join();
+            case PHASER -> {
+                Phaser done = new Phaser(2);
+                new Thread(() -> {
+                            view.put(0, (byte) 1);
+                            done.arrive();
+                        })
+                        .start();
+                done.arriveAndAwaitAdvance();
+            }
         }
     }
 
@@ -308,6 +342,26 @@ class Club {
             case SERIALIZABLE_BOUND_REFERENCE ->
                 ((Runnable & Serializable) find(AtomicLong.class)::incrementAndGet).run();
             case CONSTRUCTOR_REFERENCE -> members.forEach(Binder.Eager::new);
+            case PREDICATE -> members.removeIf(Binder.REJECT);
+            case TO_INT -> members.stream().mapToInt(Binder.SCORE).forEach(score -> {});
+            case REDUCTION -> Stream.<Object>of("", member).reduce(Binder.MERGE).ifPresent(merged -> {});
+            case CLASSIFIER ->
+                members.stream().collect(Collectors.groupingBy(Binder.CLASSIFY)).clear();
+            case STAGE ->
+                CompletableFuture.completedFuture(member).thenAccept(rename).join();
+            case SUPPLIER -> {
+                Supplier<?> sequence = find(Supplier.class);
+                Object unused = Optional.empty().orElseGet(sequence);
+            }
+            case TO_COLLECTION -> {
+                @SuppressWarnings("unchecked")
+                List<String> tags = find(List.class);
+                Object unused = Stream.of("c").collect(Collectors.toCollection(() -> tags));
+            }
+            case MATCHER -> Pattern.compile("a").matcher("tail").appendTail(find(StringBuilder.class));
+            case FORMATTER -> DateTimeFormatter.ISO_DATE.formatTo(LocalDate.EPOCH, find(StringBuilder.class));
+            case IN_UNWOVEN_ELEMENT -> Binder.runAll(List.of(find(Binder.class)));
+            case KEPT_IN_LARGE_INDEX -> ((Runnable) find(Object.class)).run();
         }
         failIf(fails);
     }
