@@ -7,17 +7,18 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -26,6 +27,8 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -159,24 +162,41 @@ final class S3Site implements Site {
 
     @Override
     public byte @Nullable [] read(String name) throws IOException {
-        return get(name, null);
+        ResponseBytes<GetObjectResponse> object = get(name, null);
+        return object == null ? null : object.asByteArrayUnsafe();
     }
 
     @Override
     public byte @Nullable [] readRange(String name, long offset, int length) throws IOException {
-        return get(name, "bytes=" + offset + "-" + (offset + length - 1));
+        ResponseBytes<GetObjectResponse> object = get(name, "bytes=" + offset + "-" + (offset + length - 1));
+        if (object == null) {
+            return null;
+        }
+        byte[] bytes = object.asByteArrayUnsafe();
+        // HTTP allows a server or proxy to ignore the range.
+        return object.response().contentRange() != null
+                ? bytes
+                : Arrays.copyOfRange(
+                        bytes, (int) Math.min(offset, bytes.length), (int) Math.min(offset + length, bytes.length));
     }
 
-    private byte @Nullable [] get(String name, @Nullable String range) throws IOException {
+    private @Nullable ResponseBytes<GetObjectResponse> get(String name, @Nullable String range) throws IOException {
         try {
-            return client.getObjectAsBytes(
-                            get -> get.bucket(bucket).key(prefix + name).range(range))
-                    .asByteArrayUnsafe();
+            ResponseBytes<GetObjectResponse> object = client.getObjectAsBytes(
+                    get -> get.bucket(bucket).key(prefix + name).range(range));
+            // HttpURLConnection takes a closed connection for the end of the body.
+            Long announced = object.response().contentLength();
+            int received = object.asByteArrayUnsafe().length;
+            if (announced != null && received < announced) {
+                throw new IOException(
+                        "the connection was closed after " + received + " of " + announced + " bytes of " + name);
+            }
+            return object;
         } catch (NoSuchKeyException none) {
             return null;
         } catch (SdkException e) {
             if (status(e) == RANGE_NOT_SATISFIABLE) {
-                return new byte[0];
+                return ResponseBytes.fromByteArray(GetObjectResponse.builder().build(), new byte[0]);
             }
             throw failed(e);
         }
@@ -190,13 +210,19 @@ final class S3Site implements Site {
     @Override
     public Map<String, Long> sizes() throws IOException {
         try {
-            return client
-                    .listObjectsV2Paginator(
-                            list -> list.bucket(bucket).prefix(prefix).delimiter("/"))
-                    .contents()
-                    .stream()
-                    .filter(each -> !each.key().equals(prefix))
-                    .collect(Collectors.toMap(each -> each.key().substring(prefix.length()), each -> each.size()));
+            Map<String, Long> sizes = new HashMap<>();
+            boolean isTruncated = false;
+            for (ListObjectsV2Response page : client.listObjectsV2Paginator(
+                    list -> list.bucket(bucket).prefix(prefix).delimiter("/"))) {
+                page.contents().forEach(each -> sizes.put(each.key().substring(prefix.length()), each.size()));
+                isTruncated = Boolean.TRUE.equals(page.isTruncated());
+            }
+            if (isTruncated) {
+                throw new IOException("the server truncated the listing after " + sizes.size()
+                        + " objects, without a continuation token; use a server that supports ListObjectsV2");
+            }
+            sizes.remove(""); // The marker of the folder itself.
+            return sizes;
         } catch (SdkException e) {
             throw failed(e);
         }
