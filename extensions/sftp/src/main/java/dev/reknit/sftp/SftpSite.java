@@ -86,22 +86,30 @@ final class SftpSite implements Site {
         });
     }
 
-    /** Atomic on servers with OpenSSH's extension for it. */
+    /** Atomic on servers with OpenSSH's extension for it. Others lose the old object only once the new one is written. */
     @Override
     public void replace(String name, byte[] bytes) throws IOException {
-        boolean isReplaced = run(sftp -> {
+        String unfinished = Site.unfinished(name);
+        try {
+            run(sftp -> {
+                write(sftp, folder + unfinished, bytes);
+                return true;
+            });
+        } catch (SftpException refused) {
+            delete(unfinished);
+            throw refused;
+        }
+        run(sftp -> {
             OpenSSHPosixRenameExtension rename = sftp.getExtension(OpenSSHPosixRenameExtension.class);
             if (rename.isSupported()) {
-                String unfinished = folder + Site.unfinished(name);
-                write(sftp, unfinished, bytes);
-                rename.posixRename(unfinished, folder + name);
-                force(sftp, folder + name);
+                rename.posixRename(folder + unfinished, folder + name);
+            } else {
+                delete(name);
+                sftp.rename(folder + unfinished, folder + name);
             }
-            return rename.isSupported();
+            force(sftp, folder + name);
+            return true;
         });
-        if (!isReplaced) {
-            Site.super.replace(name, bytes);
-        }
     }
 
     private static void write(SftpClient sftp, String path, byte[] bytes) throws IOException {

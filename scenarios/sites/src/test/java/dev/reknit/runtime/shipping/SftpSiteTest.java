@@ -19,7 +19,10 @@ import org.apache.sshd.common.file.virtualfs.VirtualFileSystemFactory;
 import org.apache.sshd.common.keyprovider.KeyPairProvider;
 import org.apache.sshd.core.CoreModuleProperties;
 import org.apache.sshd.server.SshServer;
+import org.apache.sshd.server.session.ServerSession;
 import org.apache.sshd.sftp.SftpModuleProperties;
+import org.apache.sshd.sftp.server.FileHandle;
+import org.apache.sshd.sftp.server.SftpEventListener;
 import org.apache.sshd.sftp.server.SftpSubsystemFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -146,5 +149,40 @@ class SftpSiteTest extends SiteContract {
             // The next one has a new connection.
         }
         assertThat(site.create("one", new byte[1])).isTrue();
+    }
+
+    @Test
+    void replaceOnAFullDisk_keepsTheOldObjectAndLeavesNoOther() throws IOException {
+        SftpSubsystemFactory sftp =
+                (SftpSubsystemFactory) server.getSubsystemFactories().get(0);
+        SftpEventListener fullDisk = new SftpEventListener() {
+            @Override
+            public void writing(
+                    ServerSession session, String id, FileHandle file, long at, byte[] data, int from, int length)
+                    throws IOException {
+                if (length > 2) {
+                    throw new IOException("No space left on device");
+                }
+            }
+        };
+        sftp.addSftpEventListener(fullDisk);
+        try {
+            for (String extension : List.of("fsync@openssh.com=1", "posix-rename@openssh.com=1")) {
+                SftpModuleProperties.OPENSSH_EXTENSIONS.set(server, extension);
+                try (Site full = Site.at(address(), null)) {
+                    full.prepare();
+                    full.replace("one", new byte[1]);
+                    full.replace("one", new byte[2]);
+
+                    assertThatThrownBy(() -> full.replace("one", new byte[3])).isInstanceOf(IOException.class);
+
+                    assertThat(full.read("one")).as(extension).hasSize(2);
+                    assertThat(full.list()).as(extension).containsExactly("one");
+                }
+            }
+        } finally {
+            SftpModuleProperties.OPENSSH_EXTENSIONS.remove(server);
+            sftp.removeSftpEventListener(fullDisk);
+        }
     }
 }
