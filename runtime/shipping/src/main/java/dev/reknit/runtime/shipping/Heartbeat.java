@@ -35,7 +35,6 @@ record Heartbeat(
     static final Duration OF_TAILS = Duration.ofSeconds(10);
 
     private static final Duration LATENESS = Duration.ofSeconds(5);
-    private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     void send(Site site) throws IOException {
@@ -79,10 +78,8 @@ record Heartbeat(
                 .multipliedBy(3)
                 .dividedBy(2)
                 .plus(LATENESS);
-        if (first != null
-                && (first.isLast
-                        || clock.instant().toEpochMilli() - first.sentMillis
-                                > silence.plus(CLOCK_SKEW).toMillis())) {
+        // The age of the heartbeat proves nothing: the clocks of the two hosts may differ.
+        if (first != null && first.isLast) {
             return false;
         }
         Set<String> objects = first == null ? Set.copyOf(site.list()) : Set.of();

@@ -2,6 +2,7 @@ package dev.reknit.runtime.shipping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
@@ -165,5 +166,17 @@ class SiteUseTest {
             assertThat(above.resolve("" + moment)).hasContent("text");
         } while (site.end());
         assertThat(moment).isGreaterThan(10);
+    }
+
+    @Test
+    void holderWithASlowClock_isAlive() throws IOException {
+        Terms.Term term = new Terms.Term(1, 1, false, "holder", Terms.Guard.NONE);
+        long anHourAgo = clock.instant().minusSeconds(3_600).toEpochMilli();
+        Runnable beat = () -> assertDoesNotThrow(() -> new Heartbeat(
+                        term, "there", anHourAgo + clock.nanos / 1_000_000, Duration.ofSeconds(30), 0, 0, false)
+                .send(site));
+        beat.run();
+
+        assertThat(Heartbeat.isAlive(site, 1, clock, beat::run)).isTrue();
     }
 }
