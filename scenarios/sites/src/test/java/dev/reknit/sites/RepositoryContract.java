@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
@@ -245,5 +246,26 @@ public abstract class RepositoryContract extends Places {
             held.backUp(at("data"), BackupOptions.DEFAULTS);
         }
         assertThat(waiting.get()).contains("backup 2 of");
+    }
+
+    @Test
+    void damagedCopyOfAnInterruptedRepack_doesNotReplaceTheOriginal() throws IOException {
+        Path gone = write("data/gone", "only in the first");
+        write("data/kept", "in both of the backups");
+        backUp(0, "data");
+        Files.delete(gone);
+        backUp(0, "data");
+        byte[] original = repository.read(BackupFile.PACK.name(1));
+        reknit(0, "forget", repository, 1);
+        repository.create(BackupFile.PACK.name(1), original);
+        String repacked = Collections.max(named(repository, ".pack"));
+        byte[] copy = repository.read(repacked);
+        copy[new String(copy, StandardCharsets.ISO_8859_1).indexOf("in both")] ^= 1;
+        repository.replace(repacked, copy);
+
+        reknit(0, "forget", repository);
+
+        restore(0, "again");
+        assertThat(at("again/kept")).hasContent("in both of the backups");
     }
 }

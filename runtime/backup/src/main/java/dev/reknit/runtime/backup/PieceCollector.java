@@ -40,11 +40,11 @@ final class PieceCollector {
      * @return by how many bytes of pieces the packs have shrunk
      */
     long run(Set<PieceId> needed, double unused) throws IOException {
+        long freed = -repairFromEarlierCopies(needed);
         List<Pack> sparse = packs(needed).stream()
                 .filter(each -> each.total - each.used >= unused * each.total)
                 .sorted(Comparator.comparingLong(each -> each.used))
                 .toList();
-        long freed = 0;
         List<Pack> batch = new ArrayList<>();
         long bytes = 0;
         for (Pack each : sparse) {
@@ -57,6 +57,30 @@ final class PieceCollector {
             bytes += each.used;
         }
         return batch.isEmpty() ? freed : freed + replace(batch);
+    }
+
+    /**
+     * An earlier copy of a chunk counts as unused, but may be the only intact one. Stores such chunks again, and returns
+     * the bytes that took.
+     */
+    private long repairFromEarlierCopies(Set<PieceId> needed) throws IOException {
+        Map<Long, Pack> intact = new TreeMap<>();
+        try (PieceReader reader = new PieceReader(index, folder, keys)) {
+            for (Map.Entry<PieceIndex.Place, PieceId> each : index.superseded()) {
+                PieceId id = each.getValue();
+                if (needed.contains(id) && read(reader, id) == null) {
+                    PieceIndex.Place earlier = each.getKey();
+                    PieceIndex.Place damaged = reader.checkIsThere(id);
+                    index.put(id, earlier);
+                    if (read(reader, id) == null) {
+                        index.put(id, damaged);
+                    } else {
+                        intact.computeIfAbsent(earlier.pack(), Pack::new).needed.put(earlier.offset(), id);
+                    }
+                }
+            }
+        }
+        return intact.isEmpty() ? 0 : move(List.copyOf(intact.values()));
     }
 
     /** Moves pieces out of packs that are to be set aside. */

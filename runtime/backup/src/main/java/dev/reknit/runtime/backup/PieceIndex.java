@@ -41,6 +41,7 @@ final class PieceIndex {
     /** The state that the views share. */
     private static final class Packs {
         final Map<String, Map<PieceId, Place>> byKey = new ConcurrentHashMap<>();
+        final Map<Place, PieceId> superseded = new ConcurrentHashMap<>();
         final Map<Long, String> keyIds = new ConcurrentSkipListMap<>();
         final Map<Long, String> damage = new ConcurrentSkipListMap<>();
         final Map<String, RuntimeException> lackingKeys = new ConcurrentHashMap<>();
@@ -70,6 +71,7 @@ final class PieceIndex {
         }
         shared.listed = now;
         shared.byKey.values().forEach(Map::clear);
+        shared.superseded.clear();
         shared.keyIds.clear();
         shared.damage.clear();
         now.forEach(this::skipTo);
@@ -100,11 +102,19 @@ final class PieceIndex {
     /** The later of two copies counts, because a damaged chunk is stored again. */
     private void addAll(long pack, ByteBuffer entries) {
         while (entries.remaining() >= ENTRY) {
-            places.merge(
-                    PieceId.read(entries),
-                    new Place(pack, entries.getInt(), entries.getInt(), entries.getInt()),
-                    (one, other) -> one.pack > other.pack ? one : other);
+            PieceId id = PieceId.read(entries);
+            places.merge(id, new Place(pack, entries.getInt(), entries.getInt(), entries.getInt()), (one, other) -> {
+                shared.superseded.put(one.pack > other.pack ? other : one, id);
+                return one.pack > other.pack ? one : other;
+            });
         }
+    }
+
+    /** Returns the earlier copies of the chunks that are stored more than once under this key. */
+    List<Map.Entry<Place, PieceId>> superseded() {
+        return shared.superseded.entrySet().stream()
+                .filter(each -> key.equals(shared.keyIds.get(each.getKey().pack)))
+                .toList();
     }
 
     PieceIndex under(String otherKey) {
