@@ -62,6 +62,7 @@ final class BackupChoice {
         }
         List<Backup> all = found.stream().map(BackupRepository.Details::backup).toList();
         refuseUnreadable(backups, all);
+        refuseMisdated(all);
         if (all.isEmpty()) {
             throw noSuchBackup(backups);
         }
@@ -83,6 +84,20 @@ final class BackupChoice {
                         + ", or delete it with reknit forget.");
             }
         });
+    }
+
+    /** If a clock was set back across the chosen time, a backup that is dated before it may have later data. */
+    private void refuseMisdated(List<Backup> all) {
+        PointInTime moment = moment();
+        for (int i = 1; moment != null && i < all.size(); i++) {
+            Backup earlier = all.get(i - 1);
+            Backup later = all.get(i);
+            if (!moment.isAtOrAfter(earlier.ended(), 0) && moment.isAtOrAfter(later.ended(), 0)) {
+                throw new CannotException("--at is ambiguous: backup " + later.number() + " is dated " + later.ended()
+                        + ", but follows backup " + earlier.number() + " of " + earlier.ended()
+                        + ". Choose one with --backup, or delete the misdated one with reknit forget.");
+            }
+        }
     }
 
     Optional<Backup> before(List<Backup> all) {

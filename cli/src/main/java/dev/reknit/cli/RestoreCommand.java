@@ -233,7 +233,7 @@ final class RestoreCommand extends RepositoryCommand {
     private void warnOfMissed(Backup backup) {
         missed(backup)
                 .forEach(each -> warnings.add(
-                        "The backup could not read all of ./" + each + "; existing files there were left."));
+                        "The backup could not read all of ./" + each + "; existing files that it lacks were left."));
     }
 
     /** Returns the missed paths within the wanted one. */

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupKind;
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.backup.Retention;
 import dev.reknit.runtime.durable.Backups;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.BackupFile;
+import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.sites.woven.Ledger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +21,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -237,5 +240,46 @@ class OrdinaryMachinesTest extends Places {
                     .extracting(Backup::number)
                     .containsExactly(2L, 3L);
         }
+    }
+
+    @Test
+    void fileThatKeepsChanging_displacesNoConsistentCopy() throws IOException {
+        Path file = write("data/file", "x".repeat(2 << 20));
+        try (BackupRepository backups = Backups.open("" + repository, null)) {
+            backups.backUp(at("data"), BackupOptions.DEFAULTS);
+            Backup torn = backups.backUp(
+                    at("data"),
+                    new BackupOptions(
+                            BackupKind.FULL,
+                            "",
+                            List.of(),
+                            progress -> {
+                                try {
+                                    Files.writeString(file, "more", StandardOpenOption.APPEND);
+                                } catch (IOException e) {
+                                    throw new UncheckedIOException(e);
+                                }
+                            },
+                            problem -> {}));
+
+            assertThat(backups.keep(Retention.of("1 latest"), torn.source())).isEmpty();
+        }
+        assertThat(reknit(1, "restore", repository, "--to", at("again"))).contains("./file");
+        assertThat(at("again/file")).isNotEmptyFile();
+    }
+
+    @Test
+    void clockSetBack_restoreToATimeTakesNoLaterBackup() throws IOException {
+        for (String day : List.of("2026-01-01", "2026-01-05", "1971-01-01", "2026-01-09")) {
+            try (BackupRepository backups = BackupRepository.open(
+                    DiskFolder.open(at("backups")), null, () -> Instant.parse(day + "T00:00:00Z"))) {
+                backups.backUp(write("file", day), BackupOptions.DEFAULTS);
+            }
+        }
+
+        assertThat(reknit(3, "restore", at("backups"), "--to", at("again"), "--at", "2026-01-03"))
+                .contains("backup 3 is dated 1971");
+        reknit(0, "restore", at("backups"), "--to", at("again"), "--at", "2026-01-11");
+        assertThat(at("again")).hasContent("2026-01-09");
     }
 }

@@ -27,7 +27,8 @@ import java.util.function.Predicate;
  * @param read the bytes that were read from the source
  * @param stored the bytes by which the repository grew
  * @param excluded the patterns of excluded paths
- * @param missed the paths that could not be read, and the damaged or missing files of a store; empty if it is complete
+ * @param missed the paths that could not be read or kept changing, and the damaged or missing files of a store; empty
+ *     if it is complete
  */
 public record Backup(
         long number,

@@ -190,6 +190,10 @@ final class FolderBackup {
             if (isSame || after == null || i == ATTEMPTS) {
                 writer.add(before.with(stored, !isSame || isRecent(before, begun)));
                 if (!isSame) {
+                    // Another program's log may be named like a segment, and must not pass for a damaged store.
+                    if (!StoreLayout.isData(FileNames.last(found.path()))) {
+                        writer.miss(found.path());
+                    }
                     options.problems().accept(path + " changed while it was read, " + i + " times");
                 }
                 return true;
