@@ -106,6 +106,10 @@ final class Barriers extends Operands {
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         TrackedClass declaring = nest.declaring(owner, name, descriptor);
         FieldModel field = declaring == null ? null : declaring.field(name, descriptor);
+        if (opcode == Opcodes.GETFIELD && escapes.touches().isCursor(descriptor)) {
+            new TouchBarriers(mv, body.log()).usingCursor();
+            written++;
+        }
         boolean isArray = descriptor.charAt(0) == '[';
         if (isArray && opcode != Opcodes.GETFIELD && opcode != Opcodes.GETSTATIC) {
             storeArray(owner, name, descriptor);

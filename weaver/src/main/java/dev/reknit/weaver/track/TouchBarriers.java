@@ -65,6 +65,10 @@ record TouchBarriers(MethodVisitor code, int log) {
         call("created", OBJECT, "V");
     }
 
+    void usingCursor() {
+        call("usingCursor", "", "V");
+    }
+
     /** Writes a barrier that needs only the top of the stack. */
     private void touch(Barrier barrier) {
         if (barrier == Barrier.ESCAPING) {

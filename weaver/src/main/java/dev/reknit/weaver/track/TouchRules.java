@@ -31,6 +31,9 @@ final class TouchRules {
     /** Their methods that write to an argument all the same. */
     private static final List<String> NOT_HARMLESS = words("appendReplacement appendTail formatTo");
 
+    private static final List<String> CURSORS =
+            words("Ljava/util/Iterator; Ljava/util/ListIterator; Ljava/util/PrimitiveIterator Ljava/util/Formatter;");
+
     private static final List<String> HARMLESS_CLASSES =
             words("dev/reknit/runtime/durable/Outbox dev/reknit/runtime/durable/Checkpoints");
 
@@ -237,6 +240,11 @@ final class TouchRules {
     /** Whether a method returns a view that writes to its receiver. */
     boolean returnsView(String owner, String name) {
         return enabled && VIEWS.contains(name) && isCollection(owner);
+    }
+
+    /** Whether a field's type is one of the JDK's that write to an object which they hide. */
+    boolean isCursor(String descriptor) {
+        return enabled && startsWithAny(descriptor, CURSORS);
     }
 
     private static void ofJdk(int opcode, String owner, String name, Type[] arguments, Barrier[] barriers) {

@@ -50,7 +50,7 @@ class UnwovenPartsTest {
             package shop;
             import dev.reknit.*;
             import java.util.*;
-            @Checkpointed public class %s %s implements java.util.function.IntSupplier {
+            @Checkpointed(journal = JournalMode.%s) public class %s %s implements java.util.function.IntSupplier {
                 %s
                 %s public int getAsInt() { %s }
             }
@@ -96,7 +96,8 @@ class UnwovenPartsTest {
 
         String source() {
             String parent = this == OWN_SUPERCLASS ? "extends Item" : "";
-            return SHOP.formatted(this, parent, fields, this == ARGUMENT ? "" : "@Journaled", body);
+            return SHOP.formatted(
+                    this == LIST ? "CALLS" : "AUTO", this, parent, fields, this == ARGUMENT ? "" : "@Journaled", body);
         }
     }
 

@@ -54,13 +54,18 @@ public record JournaledMethod(
                         .asType(FORM),
                 added,
                 CommitRecord.labelOf(
-                        added ? journaled.name() : method.getDeclaringClass().getSimpleName() + '.' + method.getName()),
+                        added ? journaled.name() : nameInPackage(method.getDeclaringClass()) + '.' + method.getName()),
                 journaled.arguments());
     }
 
     /** Whether others who read the object have to mind that a call of it is not safe yet. */
     public boolean isAwaitedByReaders() {
         return durability != Durability.ASYNC && !added;
+    }
+
+    /** Unlike the simple name, this needs no access to an enclosing class. */
+    private static String nameInPackage(Class<?> type) {
+        return type.getName().substring(type.getName().lastIndexOf('.') + 1);
     }
 
     public String descriptor() {

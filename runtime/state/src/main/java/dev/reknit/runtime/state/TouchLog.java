@@ -69,6 +69,9 @@ public final class TouchLog {
         if (log != null && receiver != null && !hasBarriers(receiver)) {
             log.touches().touch(receiver, PartWalk.Depth.UNTRACKED);
             log.touches().touchKept(receiver);
+            if (Closures.isComposed(receiver)) {
+                log.touches().compareAllAtCommit();
+            }
         }
     }
 
@@ -83,6 +86,13 @@ public final class TouchLog {
     public static void joining(@Nullable UndoLog log) {
         if (log != null) {
             log.touches().joining();
+        }
+    }
+
+    /** Code is about to use a stored iterator or the like, which may write to any part. */
+    public static void usingCursor(@Nullable UndoLog log) {
+        if (log != null) {
+            log.touches().compareAllAtCommit();
         }
     }
 
@@ -101,7 +111,9 @@ public final class TouchLog {
     public static void passing(@Nullable Object argument, @Nullable Object callee, @Nullable UndoLog log) {
         if (log != null && argument != null && (callee == null || !hasBarriers(callee))) {
             log.touches().touch(argument, PartWalk.Depth.ALL);
-            if (argument instanceof Runnable || argument instanceof Callable || argument instanceof Supplier) {
+            if (Closures.isCapturing(argument)) {
+                log.touches().compareAllAtCommit();
+            } else if (argument instanceof Runnable || argument instanceof Callable || argument instanceof Supplier) {
                 log.touches().forking(); // The callee may submit it, and return a future.
             }
         }

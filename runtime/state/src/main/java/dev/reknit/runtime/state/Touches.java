@@ -162,7 +162,14 @@ final class Touches {
     }
 
     void joining() {
-        if (forked && findOwners()) {
+        if (forked) {
+            compareAllAtCommit();
+        }
+    }
+
+    /** Notes that the call may change any part without a touch. */
+    void compareAllAtCommit() {
+        if (findOwners()) {
             for (StateParts each : owners) {
                 if (each.markJoined() && each.size() >= EXPENSIVE) {
                     each.reportExpensive(place(), each.size());

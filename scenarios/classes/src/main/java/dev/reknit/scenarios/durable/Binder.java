@@ -57,6 +57,14 @@ final class Binder implements Runnable {
         return CompletableFuture.runAsync(task);
     }
 
+    static void await(Runnable task) {
+        start(task).join();
+    }
+
+    static void changeResult(Supplier<?> target) {
+        change(target.get());
+    }
+
     @Override
     public void run() {
         targets.values().forEach(Binder::change);

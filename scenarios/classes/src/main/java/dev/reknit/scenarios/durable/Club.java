@@ -122,7 +122,7 @@ class Club {
         KEPT_IN_LARGE_INDEX
     }
 
-    /** Changes that other threads make while the call waits. */
+    /** Changes that other threads or callbacks make while the call waits. */
     enum Parallel {
         FIELDS,
         ARRAY,
@@ -133,6 +133,8 @@ class Club {
         HELPER,
         HELPER_WITH_CAPTURED_ARRAY,
         FUTURE_OF_HELPER,
+        AWAITED_BY_HELPER,
+        RETURNED_TO_HELPER,
         PHASER
     }
 
@@ -218,6 +220,8 @@ class Club {
             case HELPER -> Binder.inBackground(() -> bytes[1]++);
             case HELPER_WITH_CAPTURED_ARRAY -> Binder.inBackground(() -> captured[1]++);
             case FUTURE_OF_HELPER -> Binder.start(() -> view.put(0, (byte) 1)).join();
+            case AWAITED_BY_HELPER -> Binder.await(() -> view.put(0, (byte) 1));
+            case RETURNED_TO_HELPER -> Binder.changeResult(() -> members.get(7));
             case PHASER -> {
                 Phaser done = new Phaser(2);
                 new Thread(() -> {

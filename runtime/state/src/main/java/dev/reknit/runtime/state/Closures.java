@@ -1,0 +1,53 @@
+package dev.reknit.runtime.state;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.concurrent.Callable;
+
+/** Recognizes the functions through which unwoven code can reach parts that no touch has copied. */
+final class Closures {
+    private enum Kind {
+        /** A woven lambda or task with captured objects. It may return any part, or run on another thread. */
+        CAPTURING,
+
+        /** The result of {@code andThen} or the like, whose operands cannot be read. */
+        COMPOSED,
+
+        OTHER
+    }
+
+    private static final ClassValue<Kind> KINDS = new ClassValue<>() {
+        @Override
+        protected Kind computeValue(Class<?> type) {
+            boolean isFunction = type.isHidden()
+                    || type.isAnonymousClass()
+                    || Runnable.class.isAssignableFrom(type)
+                    || Callable.class.isAssignableFrom(type);
+            if (isFunction && type.getPackageName().equals("java.util.function")) {
+                return captures(type) ? Kind.COMPOSED : Kind.OTHER;
+            }
+            return isFunction && TouchLog.hasBarriers(type) && captures(type) ? Kind.CAPTURING : Kind.OTHER;
+        }
+    };
+
+    private Closures() {}
+
+    static boolean isCapturing(Object object) {
+        return KINDS.get(object.getClass()) == Kind.CAPTURING;
+    }
+
+    static boolean isComposed(Object object) {
+        return KINDS.get(object.getClass()) == Kind.COMPOSED;
+    }
+
+    private static boolean captures(Class<?> type) {
+        for (Field each : type.getDeclaredFields()) {
+            if (!Modifier.isStatic(each.getModifiers())
+                    && !each.getType().isPrimitive()
+                    && !PartLayout.isValue(each.getType())) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
