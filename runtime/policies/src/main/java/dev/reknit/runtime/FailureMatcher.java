@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Which failures a policy is for: those of one list, unless they are of another. Immutable.
@@ -45,9 +46,14 @@ public final class FailureMatcher {
 
     /** Whether a failure is of a kind, or one of its causes is. */
     public static boolean isCausedBy(Throwable failure, Class<? extends Throwable> kind) {
+        return hasCause(failure, kind::isInstance);
+    }
+
+    /** Returns whether a failure, or one of its causes, passes a test. */
+    public static boolean hasCause(Throwable failure, Predicate<Throwable> test) {
         Throwable cause = failure;
         for (int i = 0; cause != null && i < LONGEST_CHAIN; i++) { // causes may go round in a circle
-            if (kind.isInstance(cause)) {
+            if (test.test(cause)) {
                 return true;
             }
             cause = cause.getCause();

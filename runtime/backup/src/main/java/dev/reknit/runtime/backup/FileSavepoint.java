@@ -88,7 +88,7 @@ final class FileSavepoint {
                         .ifPresent(each -> onInterrupted.accept(keep(each)));
                 shelf.folder.delete(UNDER_WAY);
             }
-            if (!Files.exists(path)) {
+            if (Files.notExists(path)) {
                 return;
             }
             BackupOptions all = new BackupOptions(BackupKind.INCREMENTAL, "", exclude, progress -> {}, problem -> {

@@ -181,7 +181,7 @@ final class FolderBackup {
                 stored = writer.store(in::read, before.size(), PackedRecord::fastest);
                 after = FileAttributes.read(path, before.path());
             } catch (NoSuchFileException | ContentWriter.UnreadableException e) {
-                if (Files.exists(path)) {
+                if (!Files.notExists(path)) {
                     miss(found.path(), path, "" + Objects.requireNonNullElse(e.getCause(), e));
                 }
                 return false;

@@ -51,7 +51,13 @@ final class InterruptLayer implements Layer {
         Throwable failure = run.failure();
         return failure == null
                 ? policy.keepsLateResults()
-                : FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class);
+                : FailureMatcher.hasCause(failure, InterruptLayer::mayCommitTwice);
+    }
+
+    /** A cluster recognizes the attempts of one call, and applies it once. */
+    private static boolean mayCommitTwice(Throwable cause) {
+        return cause instanceof OutcomeUnknownException unknown
+                && !unknown.policy().equals("Replicated");
     }
 
     @Override
