@@ -66,6 +66,11 @@ class RefusalsTest {
                         refusals(
                                 WHOLE,
                                 "durable.Clerk.rename(Club,boolean,boolean): @Atomic",
+                                "durable.Club.atomicInParallel(Club$Parallel): @Atomic",
+                                "durable.Portal.atomic(Portal$Operation,String): @Atomic",
+                                "durable.Wallets$First.atomic(long): @Atomic",
+                                "durable.Wallets$Fixed.atomic(long): @Atomic",
+                                "durable.Wallets$Singleton.atomic(long): @Atomic",
                                 "durable.Club.atomic(Club$Change,boolean): @Atomic",
                                 "durable.Club.atomicAround(Club$Change,boolean,boolean): @Atomic",
                                 "durable.Transfers.move(Account,Account,long): @Atomic"),
@@ -87,6 +92,11 @@ class RefusalsTest {
                                 "durable.Orders: @Checkpointed",
                                 "durable.Savings: @Checkpointed",
                                 "durable.Tasks: @Checkpointed",
+                                "durable.Club$Replayed: @Checkpointed",
+                                "durable.Portal: @Checkpointed",
+                                "durable.Wallets$First: @Checkpointed",
+                                "durable.Wallets$Fixed: @Checkpointed",
+                                "durable.Wallets$Singleton: @Checkpointed",
                                 "readme.Ledger: @Checkpointed"),
                         refusals(
                                 FIELD,
