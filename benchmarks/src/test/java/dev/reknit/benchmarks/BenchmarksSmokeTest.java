@@ -48,7 +48,7 @@ class BenchmarksSmokeTest {
         List<RunResult> woven =
                 results.stream().filter(each -> isSuccessBy(each, "Reknit")).toList();
 
-        assertThat(woven).hasSize(14);
+        assertThat(woven).hasSize(15);
         assertThat(woven)
                 .allSatisfy(each -> assertThat(leastBytes(each) - bytesUnguarded(each))
                         .as(each.getParams().getBenchmark())

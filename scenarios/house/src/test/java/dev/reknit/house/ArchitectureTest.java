@@ -348,6 +348,7 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAPackage("dev.reknit.runtime..")
+.and().doNotHaveFullyQualifiedName(RUNTIME + "Reknit")
                 .should()
                 .accessClassesThat()
                 .haveFullyQualifiedName(RUNTIME + "Reknit")
