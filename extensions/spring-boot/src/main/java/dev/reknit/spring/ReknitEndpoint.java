@@ -61,12 +61,13 @@ public final class ReknitEndpoint {
      * @param action for a store: {@code checkpoint}, which returns when the checkpoints are durable
      */
     @WriteOperation
+    @SuppressWarnings("deprecation") // Spring Boot 3 knows an optional parameter only by Spring's own annotation.
     public Object operate(
             SecurityContext security,
             @Selector String part,
             @Selector String name,
-            @Nullable String state,
-            @Nullable String action) {
+            @org.springframework.lang.Nullable @Nullable String state,
+            @org.springframework.lang.Nullable @Nullable String action) {
         try {
             return switch (part) {
                 case BREAKERS -> shown(force(name, String.valueOf(state)), security);

@@ -64,12 +64,13 @@ public final class ReknitEventsEndpoint {
      * @param code such as {@code BACKUP_FAILED}; null for all
      */
     @ReadOperation
+    @SuppressWarnings("deprecation") // Spring Boot 3 knows an optional parameter only by Spring's own annotation.
     public Map<String, List<Shown>> events(
             SecurityContext security,
-            @Nullable String topic,
-            @Nullable String method,
-            @Nullable Instant since,
-            @Nullable String code) {
+            @org.springframework.lang.Nullable @Nullable String topic,
+            @org.springframework.lang.Nullable @Nullable String method,
+            @org.springframework.lang.Nullable @Nullable Instant since,
+            @org.springframework.lang.Nullable @Nullable String code) {
         boolean shown = seesAll.test(security);
         return Map.of(
                 "events",
