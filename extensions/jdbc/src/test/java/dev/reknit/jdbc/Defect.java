@@ -29,12 +29,18 @@ enum Defect {
                         Connection real = super.getConnection();
                         return WatchedStatement.proxy(
                                 Connection.class,
-                                (self, method, given) -> WatchedStatement.forward(self, real, method, given, step -> {
-                                    if (step != WatchedStatement.Step.BEFORE_QUERY
-                                            && Arrays.toString(given).contains("(?, true,")) {
-                                        real.commit();
-                                    }
-                                }));
+                                (self, method, given) -> WatchedStatement.forward(
+                                        self,
+                                        real,
+                                        method,
+                                        given,
+                                        step -> {
+                                            if (step != WatchedStatement.Step.BEFORE_QUERY
+                                                    && Arrays.toString(given).contains("(?, true,")) {
+                                                real.commit();
+                                            }
+                                        },
+                                        failure -> {}));
                     }
                 };
     }
