@@ -98,7 +98,10 @@ final class Player {
             return Outcome.RETURNED;
         } catch (Throwable thrown) {
             if (program.isRefusal(thrown)) {
-                return Outcome.REFUSED;
+                // A machine that goes down during the rollback keeps the commits before it.
+                boolean hasCommitted = step.use() >= 0
+                        && program.uses(step.object()).get(step.use()).text().endsWith(Program.Use.SEVERAL_COMMITS);
+                return hasCommitted && listener.isOver() ? Outcome.UNKNOWN : Outcome.REFUSED;
             }
             if (!listener.isExpected(thrown)) {
                 throw new AssertionError(Texts.of(program, step) + " threw " + thrown, thrown);
