@@ -47,6 +47,9 @@ final class ProbeMethod {
     }
 
     private static void check(Subject at, Problems problems, MethodModel method, AnnotationValues probe, String type) {
+        if (!Shape.fits(at, probe, "@Probe.", problems)) {
+            return;
+        }
         String place = " on " + method.display() + " of " + type;
         ProbeNumbers numbers = new ProbeNumbers(
                 probe.number("interval"),

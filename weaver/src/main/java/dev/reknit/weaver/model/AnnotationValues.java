@@ -97,21 +97,26 @@ public record AnnotationValues(Class<? extends Annotation> type, AnnotationModel
         return elements;
     }
 
-    /** A value in the form in which {@link AnnotationModel#values()} has it. */
+    /**
+     * Returns a value in the form in which {@link AnnotationModel#values()} has it. A value of the wrong type reads as
+     * the default, because selection and the checks of other members read an annotation before its own check rejects it.
+     */
     public Object value(String attribute) {
         Object own = written.values().get(attribute);
-        return own != null ? own : defaultValue(attribute);
-    }
-
-    private Object defaultValue(String attribute) {
         try {
             Method declared = type.getMethod(attribute);
             Object value = declared.getDefaultValue();
+            if (own != null && (value == null || AttributeTypes.fits(declared.getReturnType(), own))) {
+                return own;
+            }
             if (value == null) {
                 throw new IllegalArgumentException(name() + "." + attribute + " has no default and was not written");
             }
             return modelled(value);
         } catch (NoSuchMethodException unknown) {
+            if (own != null) {
+                return own;
+            }
             throw new IllegalArgumentException(name() + " has no attribute " + attribute, unknown);
         }
     }

@@ -30,7 +30,8 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
         return declared != null
                 && declared.source() == Applied.Source.METHOD
-                && !declared.values().flag("value");
+                && // A value of the wrong type keeps the method in the plan, where it is reported.
+                !Boolean.TRUE.equals(declared.values().written().values().getOrDefault("value", true));
     }
 
     /** Whether it has a policy about state. */

@@ -19,6 +19,9 @@ interface Engine {
             execution(* *(..)) => Retry(jitter = 0)
             """;
 
+    /** The weaver without rules. */
+    Named STANDARD = new Named("standard", (classFile, index) -> result(Weaver.standard(), classFile, index, false));
+
     /** The changed class; null if it stays as it is. */
     byte[] weave(byte[] classFile, ClassIndex index);
 

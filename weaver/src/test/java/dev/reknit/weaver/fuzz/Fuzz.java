@@ -89,7 +89,7 @@ final class Fuzz {
     }
 
     /** Returns whether nothing is wrong. */
-    private boolean examine(Sample sample, List<Engine.Named> by) throws IOException {
+    boolean examine(Sample sample, List<Engine.Named> by) throws IOException {
         return timed(sample, () -> trial.complaints(sample, by));
     }
 

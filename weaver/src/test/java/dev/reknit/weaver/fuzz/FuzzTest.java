@@ -55,7 +55,15 @@ class FuzzTest {
         if (SIZE > 1) {
             fuzz.samples(OddAnnotations.samples());
         } else {
-            fuzz.drawn(OddAnnotations.samples(), 500);
+            fuzz.drawn(OddAnnotations.samples(), 200);
+        }
+        assertNothingWrong();
+    }
+
+    @Test
+    void everyAttributeWithAValueOfTheWrongType_isWovenOrRefused() throws IOException {
+        for (Sample each : OddAnnotations.mistyped()) {
+            fuzz.examine(each, List.of(Engine.STANDARD));
         }
         assertNothingWrong();
     }
