@@ -55,6 +55,8 @@
         <jacoco.skip>true</jacoco.skip>
         <!-- Whether the long proofs are run; see the profile. -->
         <reknit.slow>false</reknit.slow>
+        <!-- The seed of random tests. If it is empty, as with -Pslow, each run draws its own. -->
+        <reknit.seed>1</reknit.seed>
         <!-- JVMs that share the tests of a module with many. In the long form one has the machine to itself. -->
         <test.jvms>2</test.jvms>
         <!-- Tests end before the second compiler or a concurrent collector pays. -Pslow uses both. -->
@@ -422,6 +424,7 @@
                         <argLine>@{argLine} ${test.jvm.options} -Xshare:auto</argLine>
                         <systemPropertyVariables>
                             <reknit.slow>${reknit.slow}</reknit.slow>
+                            <reknit.seed>${reknit.seed}</reknit.seed>
                         </systemPropertyVariables>
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -656,6 +659,7 @@
             <id>slow</id>
             <properties>
                 <reknit.slow>true</reknit.slow>
+                <reknit.seed></reknit.seed>
                 <test.jvms>1</test.jvms>
                 <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
             </properties>

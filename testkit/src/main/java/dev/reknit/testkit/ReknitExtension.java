@@ -87,7 +87,7 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
 
     private static long seed(ExtensionContext context, Optional<ReknitTest> settings) {
         Optional<String> given = context.getConfigurationParameter(SEED);
-        if (given.isPresent()) {
+        if (given.isPresent() && !given.get().isBlank()) {
             try {
                 return Long.parseLong(given.get().strip());
             } catch (NumberFormatException notANumber) {

@@ -100,7 +100,7 @@ class PrefilterTest {
 
     @Test
     void randomDamage_givesAnAnswer() throws IOException {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("reknit.seed", new Random().nextLong());
         Random random = new Random(seed);
         byte[] whole = RefusalsTest.classFile(Heirs.Heir.class);
         for (int round = 0; round < 20_000; round++) {

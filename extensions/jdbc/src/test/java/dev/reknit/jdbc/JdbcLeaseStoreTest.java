@@ -150,7 +150,7 @@ class JdbcLeaseStoreTest {
     /** Programs take, renew and release a lock, or are paused, while time passes and connections break. */
     @Test
     void randomSchedules_haveOneHolderAtATime_andATokenForEach() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("reknit.seed", new Random().nextLong());
         Random random = new Random(seed);
         List<LeaseStore> programs = List.of(one, two, new JdbcLeaseStore(database.connect(), LENGTH));
         long[] tokens = new long[programs.size()];

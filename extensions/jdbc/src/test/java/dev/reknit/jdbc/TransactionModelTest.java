@@ -48,11 +48,11 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * Random transactions of two applications against a model, while PostgreSQL fails. One has its store in the database,
- * the other on a disk, and they share a lock. The seed ({@code -Dreknit.seed}) fixes the transactions, but not the timing.
+ * the other on a disk, and they share a lock. The seed ({@code -Dreknit.firstSeed}) fixes the transactions, but not the timing.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class TransactionModelTest {
-    private static final long SEED = Long.getLong("reknit.seed", 51);
+    private static final long SEED = Long.getLong("reknit.firstSeed", 51);
     private static final int THREADS = 6;
     private static final int ORDERS = 60;
 

@@ -34,9 +34,7 @@ public final class SampleRun implements Function<List<String>, Map<String, Throw
         Map<String, Throwable> results = new TreeMap<>();
         LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(DiscoverySelectors.selectClass(Samples.class.getName() + "$" + task.get(0)));
-        if (task.size() > 1) {
-            request.configurationParameter("reknit.seed", task.get(1));
-        }
+        request.configurationParameter("reknit.seed", task.size() > 1 ? task.get(1) : "");
         Launcher launcher = LauncherFactory.create();
         launcher.execute(request.build(), new TestExecutionListener() {
             @Override

@@ -105,7 +105,7 @@ final class Build {
         survey.finish();
         List<String> names = new ArrayList<>(classes.keySet());
         names.removeAll(excluded);
-        Collections.shuffle(names, new Random());
+        Collections.shuffle(names, new Random(Long.getLong("reknit.seed", System.nanoTime())));
         Map<String, byte[]> woven = new HashMap<>();
         for (String each : names) {
             byte[] classFile = classes.get(each);

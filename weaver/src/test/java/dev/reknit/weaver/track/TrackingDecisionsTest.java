@@ -254,7 +254,7 @@ class TrackingDecisionsTest {
                 "Outer$Kind",
                 "Handled",
                 "Shop"));
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("reknit.seed", new Random().nextLong());
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {
             Collections.shuffle(all, random);

@@ -87,7 +87,7 @@ class BudgetTest {
     /** The naive twin remembers each call and each extra attempt with its second. */
     @Test
     void anyHistory_asTheTwinThatRemembersEverything() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong());
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
             double ratio = random.nextInt(11) / 10.0;

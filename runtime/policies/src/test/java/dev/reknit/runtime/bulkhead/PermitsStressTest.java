@@ -70,7 +70,7 @@ class PermitsStressTest {
     @Test
     void limitChangesAndWaitersGiveUp_allComesBack() throws Exception {
         Permits permits = new Permits(8, 3);
-        long seed = System.nanoTime();
+        long seed = Long.getLong("reknit.seed", System.nanoTime());
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         inParallel(number -> {

@@ -23,7 +23,7 @@ class LatenciesTest {
     /** The naive twin sorts all of the last calls; looked at where the clever one has just done so, too. */
     @Test
     void anyCalls_asTheTwinThatSortsThemAll() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong());
         Random random = new Random(seed);
         Latencies latencies = new Latencies();
         List<Long> all = new ArrayList<>();

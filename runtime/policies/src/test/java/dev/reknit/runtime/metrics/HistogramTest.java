@@ -50,7 +50,7 @@ class HistogramTest {
 
     @Test
     void randomValues_quantilesAreWithinOneThirtySecondOfTheSortedList() {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong());
         Random random = new Random(seed);
         Histogram histogram = new Histogram();
         long[] twin = new long[5_000];

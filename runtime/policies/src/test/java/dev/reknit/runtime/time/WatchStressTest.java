@@ -27,7 +27,7 @@ class WatchStressTest {
 
     @Test
     void callsNearTheirDeadline_neverEarlyNeverLostNeverAfterwards() throws Exception {
-        long seed = ThreadLocalRandom.current().nextLong();
+        long seed = Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong());
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         List<Callable<long[]>> tasks = IntStream.range(0, THREADS)
                 .mapToObj(i -> (Callable<long[]>) () -> calls(new SplittableRandom(seed + i)))

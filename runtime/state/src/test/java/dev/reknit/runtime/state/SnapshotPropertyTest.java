@@ -71,7 +71,7 @@ class SnapshotPropertyTest {
 
     @Test
     void randomChanges_takenBackToTheVerySameGraph() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("reknit.seed", System.nanoTime());
         for (int round = 0; round < ROUNDS; round++) {
             check(seed + round);
         }

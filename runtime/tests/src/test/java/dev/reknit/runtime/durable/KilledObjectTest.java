@@ -27,7 +27,7 @@ class KilledObjectTest {
 
     @Test
     void process_killedAtRandom_isLinearizableWithWhatIsFoundAfterwards() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("reknit.seed", System.nanoTime());
         Random random = new Random(seed);
         CounterHistory history = new CounterHistory();
         long ended = 0;

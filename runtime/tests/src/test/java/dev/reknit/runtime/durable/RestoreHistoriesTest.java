@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 class RestoreHistoriesTest {
     private static final int HISTORIES =
             Integer.getInteger("reknit.histories", Boolean.getBoolean("reknit.slow") ? 10_000 : 15);
-    private static final int FIRST = Integer.getInteger("reknit.seed", 170);
+    private static final int FIRST = Integer.getInteger("reknit.firstSeed", 170);
     private static final List<String> NAMES = List.of("north", "south", "west");
 
     private final Map<String, Integer> seen = new ConcurrentSkipListMap<>();

@@ -26,7 +26,7 @@ class KilledProcessTest {
 
     @Test
     void process_killedAtRandom_keepsWhatItAcknowledged() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("reknit.seed", System.nanoTime());
         Random random = new Random(seed);
         long told = 0;
         for (int round = 0; round < ROUNDS; round++) {

@@ -15,7 +15,18 @@ class FileStoreTest {
 
     @Test
     void serverKilledWhileClientsWrite_nothingAcknowledgedIsMissing(@TempDir Path folder) {
-        int exit = run("torture", "--rounds", "3", "--clients", "2", "--longest", "600", "--folder", folder.toString());
+        int exit = run(
+                "torture",
+                "--rounds",
+                "3",
+                "--seed",
+                "1",
+                "--clients",
+                "2",
+                "--longest",
+                "600",
+                "--folder",
+                folder.toString());
 
         assertThat(out.toString()).containsPattern("[1-9][0-9,]* changes acknowledged, none missing\\.");
         assertThat(exit).isZero();

@@ -3,16 +3,24 @@ package dev.reknit.weaver.track.twin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
  * Random programs leave the same state, and see the same on their way, whether changes are logged or
  * everything is copied. How many: {@code jqwik.tries.default}, which the profile {@code slow} sets to 100,000.
  */
+@AddLifecycleHook(value = TwinTest.Seeded.class, propagateTo = PropagationMode.ALL_DESCENDANTS)
 class TwinTest {
     private static final Universe TRACKED = Universe.tracked();
     private static final Universe BUILT = Universe.built();
@@ -52,5 +60,16 @@ class TwinTest {
         String copied = Programs.byTurns(COPIED, one, other, order);
         assertThat(Programs.byTurns(TRACKED, one, other, order)).isEqualTo(copied);
         assertThat(Programs.byTurns(BUILT, one, other, order)).isEqualTo(copied);
+    }
+
+    /** Applies {@code reknit.seed}, if it is set. */
+    static final class Seeded implements AroundPropertyHook {
+        @Override
+        public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
+            Optional.ofNullable(Long.getLong("reknit.seed"))
+                    .map(String::valueOf)
+                    .ifPresent(context.attributes()::setSeed);
+            return property.execute();
+        }
     }
 }

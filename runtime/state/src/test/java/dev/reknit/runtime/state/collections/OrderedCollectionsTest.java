@@ -374,7 +374,7 @@ class OrderedCollectionsTest {
 
     @Test
     void entriesOfTreesThatWereRemoved_setWithoutHarm() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("reknit.seed", new Random().nextLong());
         Random chance = new Random(seed);
         for (int round = 0; round < 500; round++) {
             TrackedTreeMap<Integer, Object> map = new TrackedTreeMap<>();

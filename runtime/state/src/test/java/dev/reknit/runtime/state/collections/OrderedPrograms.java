@@ -61,7 +61,7 @@ final class OrderedPrograms<T> {
     }
 
     static <T> void run(Kind<T> kind) {
-        long first = new Random().nextLong();
+        long first = Long.getLong("reknit.seed", new Random().nextLong());
         // With nobody listening: else each rollback is logged.
         try (Environment.Binding quiet = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null).bind()) {
             for (int i = 0; i < PROGRAMS; i++) {
