@@ -319,6 +319,13 @@ public final class Environment {
         stateListeners.forEach(Runnable::run);
     }
 
+    /** Discards the breaker, permits, meters and MBeans of a method whose container has stopped. */
+    void discard(Guarded method) {
+        states.discard(method.site());
+        metrics.hide((method.site().owner().getName() + "." + method.name())::equals);
+        stateListeners.forEach(Runnable::run);
+    }
+
     private Environment ownerOfParts() {
         return STAND_IN.get() == this ? SYSTEM : this;
     }

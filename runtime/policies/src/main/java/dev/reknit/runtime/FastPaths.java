@@ -68,6 +68,11 @@ final class FastPaths {
         GATES.removeIf(each -> each.target().site().owner().getClassLoader() == loader);
     }
 
+    /** Drops one gate, for the same reason. */
+    static synchronized void unregister(Gate gate) {
+        GATES.remove(gate);
+    }
+
     /** All gates there are. */
     static synchronized List<Gate> gates() {
         return new ArrayList<>(GATES);

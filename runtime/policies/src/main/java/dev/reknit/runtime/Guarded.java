@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.FaultToleranceException;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
 import java.lang.annotation.Annotation;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @apiNote SPI, for authors of extensions.
  */
-public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMethod {
+public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMethod, InterceptedMethod {
     /** The method that is called; for a guard, a static one that takes the key and the lambda. */
     Method method();
 
@@ -99,6 +100,24 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
      */
     default List<String> order(List<String> standard) {
         return standard;
+    }
+
+    /**
+     * Returns whether this is an {@link InterceptedMethod}, whose policies follow the MicroProfile specification.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default boolean isIntercepted() {
+        return false;
+    }
+
+    /**
+     * Returns the exception that a policy throws for a rejection or timeout.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default RuntimeException translate(FaultToleranceException own) {
+        return own;
     }
 
     /** Calls the original body, without any policy. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class GuardedLambda implements Guarded, GuardTarget {
     static final Method METHOD = find("call");
     private static final int KEY = 0;
-    private static final int BODY = 1;
+    static final int BODY = 1;
 
     private final Site site;
     private final boolean asynchronous;

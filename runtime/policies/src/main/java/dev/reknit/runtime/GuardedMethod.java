@@ -125,7 +125,7 @@ public final class GuardedMethod implements Guarded {
                 .toMethodDescriptorString();
     }
 
-    private static String describe(Method method) {
+    static String describe(Method method) {
         return Arrays.stream(method.getParameterTypes())
                 .map(Class::getSimpleName)
                 .collect(Collectors.joining(",", method.getName() + "(", ")"));

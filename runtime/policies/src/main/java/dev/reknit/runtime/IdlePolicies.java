@@ -29,6 +29,9 @@ final class IdlePolicies {
      * @param inForce their annotations, outermost first
      */
     static void tell(Guarded method, List<Annotation> inForce, Environment environment, Overrides configured) {
+        if (method.isIntercepted()) {
+            return; // Its lists name other exceptions than the checks below expect.
+        }
         boolean built = method instanceof GuardedMethod;
         if (built && method.keyParameter() >= 0 && ignoresKey(inForce)) {
             environment

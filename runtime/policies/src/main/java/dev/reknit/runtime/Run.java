@@ -174,7 +174,7 @@ public final class Run {
     }
 
     boolean hasHostStopped() {
-        return Host.hasStopped(self, generation);
+        return method.isIntercepted() ? ((InterceptedMethod) method).isClosed() : Host.hasStopped(self, generation);
     }
 
     /** The first attempt is about to be made, and there may be others. */

@@ -143,6 +143,12 @@ public final class States {
         return names;
     }
 
+    /** Discards the states of one method. */
+    void discard(Site method) {
+        byClass.get(method.owner()).keySet().removeIf(each -> each.name.equals(method.member()));
+        methods.get(method.owner()).remove(method.member());
+    }
+
     /** All states of a type and its subtypes, those of classes first. */
     public <S> List<Entry<S>> all(Class<S> type) {
         List<Entry<S>> found = new ArrayList<>();

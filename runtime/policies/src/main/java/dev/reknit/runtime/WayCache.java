@@ -138,6 +138,9 @@ final class WayCache {
 
     /** What is configured for calls on objects of a class. */
     private static Overrides configured(Guarded target, @Nullable Class<?> type, Environment environment) {
+        if (target.isIntercepted()) {
+            return Overrides.none(target.method(), target.bean(type));
+        }
         return environment.configuration().overrides(target.configuredAs(type), target.method(), target.bean(type));
     }
 

@@ -120,7 +120,8 @@ final class BulkheadPolicy implements Policy {
     /** Has the thread wait for a permit, as far as it may. */
     int park(Permits permits) {
         if (maxWaitNanos == 0) {
-            throw rejection("no more may; raise value, or let calls wait by maxWait");
+            throw rejection("no more may; raise value, or let calls wait by "
+                    + (method.isIntercepted() ? "@Asynchronous" : "maxWait"));
         }
         ParkedCall waiter = new ParkedCall();
         if (!permits.enqueue(waiter, bulkhead.waitingTaskQueue())) {
@@ -151,19 +152,19 @@ final class BulkheadPolicy implements Policy {
         return waiter;
     }
 
-    private BulkheadException queueFull() {
+    private RuntimeException queueFull() {
         return rejection(bulkhead.waitingTaskQueue() + " wait, which is all that may; raise value or waitingTaskQueue");
     }
 
-    private BulkheadException tooLate() {
+    private RuntimeException tooLate() {
         return rejection("none ended within " + Nanos.text(maxWaitNanos) + "; raise value or maxWait");
     }
 
-    private BulkheadException rejection(String why) {
+    private RuntimeException rejection(String why) {
         state.rejected();
         meters.rejected();
         String reason = state.limit() + " run at a time" + scope.qualifier() + ", and " + why;
-        BulkheadException rejection = new BulkheadException(scope + ": " + reason);
+        RuntimeException rejection = method.translate(new BulkheadException(scope + ": " + reason));
         if (environment.wants(CallRejected.class)) {
             environment.publish(new CallRejected(method.site(), name(), reason), rejection);
         }

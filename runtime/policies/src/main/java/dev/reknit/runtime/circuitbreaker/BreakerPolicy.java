@@ -6,6 +6,7 @@ import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.Guarded;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
@@ -25,6 +26,7 @@ final class BreakerPolicy implements Policy {
     private final BreakerSettings settings;
     private final FailureMatcher failures;
     private final String name;
+    private final Guarded method;
     private final Site site;
     private final Environment environment;
     private final BreakerSelector breakers;
@@ -40,7 +42,8 @@ final class BreakerPolicy implements Policy {
         settings = BreakerSettings.of(breaker);
         failures = new FailureMatcher(breaker.failOn(), breaker.skipOn());
         name = breaker.name();
-        site = context.method().site();
+        method = context.method();
+        site = method.site();
         environment = context.environment();
         breakers = BreakerSelector.of(breaker, settings, context);
         meters = meters(context);
@@ -114,11 +117,12 @@ final class BreakerPolicy implements Policy {
         return ticket;
     }
 
-    private CircuitBreakerOpenException rejection(Breaker breaker) {
-        CircuitBreakerOpenException rejection = breaker.rejection(clock());
+    private RuntimeException rejection(Breaker breaker) {
+        CircuitBreakerOpenException open = breaker.rejection(clock());
+        RuntimeException rejection = method.translate(open);
         meters.prevented();
         if (environment.wants(CallRejected.class)) {
-            environment.publish(new CallRejected(site, name(), reason(rejection)), rejection);
+            environment.publish(new CallRejected(site, name(), reason(open)), rejection);
         }
         return rejection;
     }

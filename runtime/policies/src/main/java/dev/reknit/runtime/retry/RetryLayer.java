@@ -144,7 +144,7 @@ final class RetryLayer implements Layer {
             return "maxDuration would be exceeded";
         }
         // Asked first, so that time that passes in between does not make ours the later one.
-        boolean outerIsEarlier = all < own;
+        boolean outerIsEarlier = all < own && !run.method().isIntercepted();
         return outerIsEarlier && wait >= all ? "deadline would be exceeded" : null;
     }
 

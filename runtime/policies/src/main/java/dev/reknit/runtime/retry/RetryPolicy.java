@@ -35,6 +35,7 @@ final class RetryPolicy implements Policy {
     private final String budgetName;
     private final Environment environment;
     private final RetryMeters meters;
+    private final boolean intercepted;
 
     /** Whether the annotation is for all methods of a class, so that calls of one another are one call to it. */
     private final boolean ofClass;
@@ -44,6 +45,7 @@ final class RetryPolicy implements Policy {
 
     RetryPolicy(Retry retry, PlanContext context) {
         environment = context.environment();
+        intercepted = context.method().isIntercepted();
         ofClass = !context.method().isOfMethod(Retry.class);
         said = retry.hashCode();
         settings = RetrySettings.of(retry);
@@ -83,7 +85,8 @@ final class RetryPolicy implements Policy {
      * starts at the first failure, since to read it costs 25 ns, twenty times the rest of a call.
      */
     boolean timesCalls() {
-        return settings.maxDurationNanos() != 0 && settings.maxDurationNanos() != DEFAULT_MAX_DURATION_NANOS;
+        return settings.maxDurationNanos() != 0
+                && (intercepted || settings.maxDurationNanos() != DEFAULT_MAX_DURATION_NANOS);
     }
 
     /** Whether results are looked at. */
@@ -142,7 +145,7 @@ final class RetryPolicy implements Policy {
         return run.classification().matches(matcher, failure)
                 && run.verdict().repeat() != Repeat.NEVER
                 && !FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class)
-                && mayHelp(failure, InterruptedException.class)
+                && (intercepted || mayHelp(failure, InterruptedException.class))
                 && mayHelp(failure, RefusedCallException.class);
     }
 

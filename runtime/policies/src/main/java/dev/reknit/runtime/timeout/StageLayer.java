@@ -46,7 +46,7 @@ final class StageLayer implements Layer {
 
     @Override
     public CompletionStage<?> waiting(CompletionStage<?> admission) {
-        return new Timed(admission, () -> Stages.cancel(admission, true));
+        return new Timed(admission, () -> Stages.cancel(admission, true), false);
     }
 
     @Override
@@ -61,7 +61,9 @@ final class StageLayer implements Layer {
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));
         }
-        return there ? stage : new Timed(stage, () -> timeUp(stage));
+        return there
+                ? stage
+                : new Timed(stage, () -> timeUp(stage), run.method().isIntercepted());
     }
 
     private void timeUp(CompletionStage<?> attempt) {
@@ -94,14 +96,17 @@ final class StageLayer implements Layer {
     private final class Timed extends CompletableFuture<@Nullable Object> {
         private final CompletionStage<?> stage;
         private final Cancellable timer;
+        private final boolean outlivesCancel;
         private final AtomicBoolean decided = new AtomicBoolean();
 
         /**
          * Follows a stage.
          *
          * @param timeUp ends what is waited for, before this fails
+         * @param outlivesCancel whether it is an attempt that runs on when cancelled, and so keeps its permits
          */
-        Timed(CompletionStage<?> stage, Runnable timeUp) {
+        Timed(CompletionStage<?> stage, Runnable timeUp, boolean outlivesCancel) {
+            this.outlivesCancel = outlivesCancel;
             this.stage = stage;
             this.timer = run.environment().scheduler().schedule(deadline.leftNanos(), () -> {
                 if (decided.compareAndSet(false, true)) {
@@ -127,6 +132,9 @@ final class StageLayer implements Layer {
         public boolean cancel(boolean mayInterruptIfRunning) {
             if (decided.compareAndSet(false, true)) {
                 timer.cancel();
+                if (outlivesCancel) {
+                    run.abandon(StageLayer.this, stage);
+                }
                 super.cancel(mayInterruptIfRunning);
                 stage.thenAccept(run::track);
                 Stages.cancel(stage, mayInterruptIfRunning);

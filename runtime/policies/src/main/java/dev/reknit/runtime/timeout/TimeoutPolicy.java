@@ -125,15 +125,16 @@ final class TimeoutPolicy implements Policy {
     }
 
     /** What the caller of an attempt that took too long gets; tells the listeners. */
-    TimeoutException timedOut(Run run) {
+    RuntimeException timedOut(Run run) {
         meters.ended(true, nanos, run.timedFor());
         Site site = run.method().site();
         if (run.wants(TimedOut.class)) {
             run.publish(new TimedOut(site, nanos));
         }
         Duration limit = Duration.ofNanos(nanos);
-        return new TimeoutException(
+        TimeoutException timeout = new TimeoutException(
                 site + " took longer than " + Nanos.text(nanos) + "; raise Timeout.value if that is normal", limit);
+        return run.method().translate(timeout);
     }
 
     /** A first attempt on the thread of its caller. */
