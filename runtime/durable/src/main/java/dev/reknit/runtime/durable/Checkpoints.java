@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.lifecycle.KeyedObjects;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
@@ -16,9 +17,11 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,111 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Checkpoints {
     private Checkpoints() {}
+
+    /**
+     * Returns the one live object with a key. Loads it from the store, or creates it if the store has none. Concurrent
+     * callers get the same object, which is loaded once.
+     *
+     * <pre>{@code
+     * Checkpoints.get(Cart.class, user).add(article);
+     * }</pre>
+     *
+     * <p>Do not {@link #release} the object. A bounded cache keeps it in memory, and passivates it when it is idle. A
+     * reference stays valid for as long as the application holds it. A new object is saved by its first change.
+     *
+     * @param type a class with a {@link dev.reknit.Key}, and either a constructor that takes only the key or a
+     *     {@linkplain #register registered} factory
+     * @param key the key, or its text as {@link #keys} returns it
+     * @throws IllegalArgumentException if the class or the key is not of that kind
+     * @throws dev.reknit.StateRecoveryException if the saved state cannot be recovered
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be opened or read
+     */
+    public static <T> T get(Class<T> type, Object key) {
+        return type.cast(Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), null, true)));
+    }
+
+    /**
+     * As {@link #get(Class, Object)}, with a factory that constructs the object each time it has to be loaded.
+     *
+     * <pre>{@code
+     * Checkpoints.get(Cart.class, user, key -> new Cart(key, prices)).add(article);
+     * }</pre>
+     *
+     * @param factory constructs the object for the key that it is passed. If the class has an {@link Outbox}, it is
+     *     also called for other keys, to deliver their pending messages
+     * @throws IllegalStateException if the factory returns an object with another key
+     */
+    public static <T, K> T get(Class<T> type, K key, Function<? super K, ? extends T> factory) {
+        return type.cast(
+                Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), true)));
+    }
+
+    /** As {@link #get(Class, Object)}, but creates nothing: the result is empty unless the object is saved or live. */
+    public static <T> Optional<T> find(Class<T> type, Object key) {
+        return Optional.ofNullable(type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), null, false)));
+    }
+
+    /** As {@link #find(Class, Object)}, with a factory as for {@link #get(Class, Object, Function)}. */
+    public static <T, K> Optional<T> find(Class<T> type, K key, Function<? super K, ? extends T> factory) {
+        return Optional.ofNullable(
+                type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), untyped(factory), false)));
+    }
+
+    /**
+     * Sets the factory that constructs the objects of a class when they are loaded, until the stores are closed. Also
+     * starts to deliver the pending {@link Outbox} messages of its passive objects, so call it at startup.
+     *
+     * <pre>{@code
+     * Checkpoints.register(Cart.class, (String user) -> new Cart(user, prices));
+     * }</pre>
+     *
+     * @param <K> the type of the {@link dev.reknit.Key} field
+     */
+    public static <T, K> void register(Class<T> type, Function<K, ? extends T> factory) {
+        keyed(type).register(untyped(factory));
+    }
+
+    /**
+     * Removes an object durably, at the cost of one log record. Compaction reclaims its space later; {@link #delete}
+     * erases its bytes at once. Calls that change the removed object throw {@link IllegalStateException}, and the next
+     * {@link #get} creates a new one. Its undelivered {@link Outbox} messages are discarded.
+     *
+     * @return whether the object existed
+     * @throws IllegalStateException if called within a checkpointed call
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be written
+     */
+    public static boolean remove(Class<?> type, Object key) {
+        checkApart();
+        Identity identity = keyed(type).identity(Objects.requireNonNull(key, "key"));
+        return Durables.of(Environment.current()).remove(DurableGate.type(type), identity);
+    }
+
+    /**
+     * Returns one page of {@link #keys(Class)}, without loading any object. A key that exists throughout the paging is
+     * returned exactly once.
+     *
+     * @param after the last key of the previous page; null for the first page
+     * @param limit the maximum number of keys; a shorter page is the last
+     * @throws IllegalArgumentException if the class has no {@code @Key}, or the limit is not positive
+     */
+    public static List<String> keys(Class<?> type, @Nullable String after, int limit) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("limit = " + limit + "; allowed: 1 or more");
+        }
+        KeyedObjects unused = keyed(type);
+        return Durables.of(Environment.current()).keys(DurableGate.type(type), after, limit);
+    }
+
+    private static KeyedObjects keyed(Class<?> type) {
+        Durables durables = Durables.of(Environment.current());
+        KeyedObjects known = durables.keyedIfUsed(type);
+        return known != null ? known : durables.keyed(DurableGate.type(type));
+    }
+
+    @SuppressWarnings("unchecked") // It is passed the caller's key, or one of the type of the @Key field.
+    private static Function<Object, ?> untyped(Function<?, ?> factory) {
+        return (Function<Object, ?>) Objects.requireNonNull(factory, "factory");
+    }
 
     /**
      * Writes a checkpoint and waits until it is safe. An interrupt does not end the waiting, and is kept.

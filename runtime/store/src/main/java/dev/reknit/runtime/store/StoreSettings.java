@@ -113,6 +113,18 @@ public final class StoreSettings {
         return setting == null ? otherwise : Values.number(setting, least, most);
     }
 
+    /** Returns a number of bytes, which has to be at least {@code least}. */
+    public long bytes(String word, long least, long otherwise) {
+        if (!settings.containsKey(word)) {
+            return otherwise;
+        }
+        String text = text(word, "");
+        if (!text.matches("\\d{1,18}") || Long.parseLong(text) < least) {
+            throw refused(word, "allowed: a number of bytes, " + least + " or more");
+        }
+        return Long.parseLong(text);
+    }
+
     /** A duration. */
     public Duration duration(String word, Duration otherwise) {
         Setting setting = settings.get(word);

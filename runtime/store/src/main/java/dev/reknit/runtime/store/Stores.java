@@ -305,7 +305,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private static Set<String> words(Map<String, StoreProvider> providers) {
-        TreeSet<String> words = new TreeSet<>(List.of(TYPE, ON_FAILURE, GIVE_UP));
+        TreeSet<String> words =
+                new TreeSet<>(List.of(TYPE, ON_FAILURE, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }

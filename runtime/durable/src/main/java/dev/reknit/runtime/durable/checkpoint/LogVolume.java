@@ -21,6 +21,10 @@ public final class LogVolume {
         stateBytes = size;
     }
 
+    public long stateBytes() {
+        return stateBytes;
+    }
+
     public void add(long moreRecords, long moreBytes) {
         records += moreRecords;
         bytes += moreBytes;

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.Hold;
 import dev.reknit.runtime.state.UndoLog;
+import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,13 +23,23 @@ import org.jspecify.annotations.Nullable;
  * saved, its {@link Hold} keeps both. Safe for use by several threads.
  */
 public final class Claims {
-    private static final int SWEEP = 256;
 
     private final FormerNameResolver resolver;
     private final Map<Identity, WeakReference<DurableObject>> durables = new ConcurrentHashMap<>();
 
     /** Identities of objects that are being deleted for good, with what completes when others may have them. */
     private final Map<Identity, CompletableFuture<@Nullable Void>> deleted = new ConcurrentHashMap<>();
+
+    private final ReferenceQueue<DurableObject> collected = new ReferenceQueue<>();
+
+    private final class Claim extends WeakReference<DurableObject> {
+        private final Identity identity;
+
+        Claim(DurableObject durable) {
+            super(durable, collected);
+            identity = durable.identity();
+        }
+    }
 
     Claims(FormerNameResolver resolver) {
         this.resolver = resolver;
@@ -42,7 +53,7 @@ public final class Claims {
     @Nullable
     Identity claim(DurableObject durable) {
         Identity holder = take(durable);
-        if (holder != null && isLetGo(holder)) {
+        if (holder != null && Activation.of(holder) == null && isLetGo(holder)) {
             holder = take(durable);
         }
         CompletableFuture<@Nullable Void> deletion = deleted.get(durable.identity());
@@ -65,13 +76,21 @@ public final class Claims {
         if (successor != null && alive(successor) != null) {
             return successor;
         }
-        if (durables.size() % SWEEP == SWEEP - 1) {
-            sweep();
+        for (Object each = collected.poll(); each != null; each = collected.poll()) {
+            durables.remove(((Claim) each).identity, each);
         }
-        WeakReference<DurableObject> mine = new WeakReference<>(durable);
+        Activation activation = Activation.of(own);
+        WeakReference<DurableObject> mine = new Claim(durable);
         WeakReference<DurableObject> there = durables.compute(own, (identity, other) -> {
             DurableObject living = other == null || isGone(other) ? null : other.get();
-            boolean isFree = living == null || living.origin().givesWay(durable);
+            Object front = living == null ? null : living.front();
+            boolean isFree = living == null
+                    || front == null
+                    || ((activation == null || activation.replacesProvisional())
+                            && living.origin().givesWay(durable));
+            if (!isFree && activation != null && front != null && !deleted.containsKey(identity)) {
+                activation.lostTo(front);
+            }
             return isFree && !deleted.containsKey(identity) ? mine : other;
         });
         return there == mine ? null : own;

@@ -14,8 +14,10 @@ import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,8 @@ public final class Durables {
     /** Those of shared stores, of which each has a store of its own. */
     private final SharedObjects shared = new SharedObjects();
 
+    private final Map<Class<?>, KeyedObjects> keyed = new ConcurrentHashMap<>();
+    private final Map<String, ObjectCache> caches = new ConcurrentHashMap<>();
     private boolean closesWithStores;
 
     private final ClassValue<AtomicBoolean> told = new ClassValue<>() {
@@ -149,12 +154,12 @@ public final class Durables {
             @Nullable ReplicaSet replicas,
             DurableStore store) {
         DurableObject durable = new DurableObject(self, type, identity, store, made);
-        Identity other = store.claims().claim(durable);
-        if (other != null) {
-            return other;
-        }
-        durable.lock().lock();
+        durable.lock().lock(); // First, so that a thread which finds the claim can wait for the recovery.
         try {
+            Identity other = store.claims().claim(durable);
+            if (other != null) {
+                return other;
+            }
             store.writer().awaitClosedObjects();
             durable.listen(store.resolver().begin(identity, type.formerNames()));
             store.unclaimed().claim(type, identity);
@@ -312,6 +317,37 @@ public final class Durables {
         return keys;
     }
 
+    /** Returns the first keys after one, or from the beginning for null. */
+    public List<String> keys(DurableClass type, @Nullable String after, int limit) {
+        return keys(type).stream()
+                .filter(each -> after == null || each.compareTo(after) > 0)
+                .limit(limit)
+                .toList();
+    }
+
+    /** Returns whether the store has a state of an object. */
+    boolean exists(DurableClass type, Identity identity) {
+        return keys(type).contains(identity.key());
+    }
+
+    /** Removes an object; returns whether there was one. */
+    public boolean remove(DurableClass type, Identity identity) {
+        boolean existed = find(type.store(), identity) != null || exists(type, identity);
+        delete(type, Collections.singletonList(identity.key()));
+        return existed;
+    }
+
+    /** Returns null unless objects of a class were requested by key. */
+    public @Nullable KeyedObjects keyedIfUsed(Class<?> type) {
+        return keyed.get(type);
+    }
+
+    public KeyedObjects keyed(DurableClass type) {
+        StoreSettings settings = allStores().settings(type.store(), type.type().getClassLoader());
+        ObjectCache cache = caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
+        return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache));
+    }
+
     private Set<Identity> identities(DurableClass type) {
         ReplicatedStore replicated = replicated(type);
         if (replicated != null) {
@@ -392,5 +428,7 @@ public final class Durables {
             stores.clear();
         }
         closing.forEach(DurableStore::close);
+        keyed.clear();
+        caches.clear();
     }
 }

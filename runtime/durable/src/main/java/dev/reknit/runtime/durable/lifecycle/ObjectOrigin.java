@@ -3,8 +3,10 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.UndoLog;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
 
 /**
  * Who has constructed a durable object. One that a container or a recovery has constructed is provisional: it passes its
@@ -25,7 +27,10 @@ public final class ObjectOrigin {
     private volatile boolean tookOver;
 
     /** The objects that referred to it when they were recovered. */
-    private final Set<DurableObject> referring = ConcurrentHashMap.newKeySet();
+    private final Set<DurableObject> referring =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>(1)));
+
+    private volatile boolean byKey;
 
     ObjectOrigin(DurableObject durable, boolean byContainer) {
         this.durable = durable;
@@ -33,7 +38,16 @@ public final class ObjectOrigin {
     }
 
     boolean isProvisional() {
-        return byContainer || forAnother;
+        return !byKey && (byContainer || forAnother);
+    }
+
+    void obtainedByKey() {
+        byKey = true;
+    }
+
+    /** Returns whether {@code Checkpoints.get} has returned the object, so that the runtime manages its lifetime. */
+    public boolean isObtainedByKey() {
+        return byKey;
     }
 
     /** Closes the object in favour of a newer one with its identity, if that loses nothing; returns whether it did. */
@@ -46,7 +60,7 @@ public final class ObjectOrigin {
             if (durable.isUsed() || tookOver) {
                 return false;
             }
-            to.origin().referring.addAll(referring);
+            to.origin().referring.addAll(List.copyOf(referring));
             durable.end((byContainer ? "a container made its class" : "it was made for those that refer to it")
                     + ", and another object that was constructed since is " + durable + " now. Make calls on that");
             return true;
@@ -57,7 +71,7 @@ public final class ObjectOrigin {
 
     /** Redirects the references to the object that gave way to this one. */
     void takePlace() {
-        referring.forEach(References::renew);
+        List.copyOf(referring).forEach(References::renew);
     }
 
     void madeForAnother() {
@@ -71,7 +85,7 @@ public final class ObjectOrigin {
     }
 
     void referredToBy(DurableObject other) {
-        if (other != durable) {
+        if (other != durable && isProvisional()) {
             referring.add(other);
         }
     }

@@ -34,7 +34,7 @@ final class References implements StateOwners {
         DurableObject there = durables.find(said.store(), identity);
         Object object = there == null ? null : there.front();
         if (object == null) {
-            object = NestedRecoveries.within(() -> make(type, identity));
+            object = NestedRecoveries.within(() -> new Activation(identity, false).run(() -> make(type, identity)));
             there = DurableObject.of(object);
         }
         if (there == null || !there.identity().equals(identity)) {
@@ -71,9 +71,11 @@ final class References implements StateOwners {
         Environment environment = from.store().environment();
         Environment.Binding binding = Environment.current() == environment ? null : environment.bind();
         try {
-            Object made = identity.key() == null
+            KeyedObjects keyed = Durables.of(environment).keyedIfUsed(type);
+            Object key = identity.key() == null ? null : value(constructor.getParameterTypes()[0], identity.key());
+            Object made = key == null
                     ? constructor.newInstance()
-                    : constructor.newInstance(value(constructor.getParameterTypes()[0], identity.key()));
+                    : keyed == null ? constructor.newInstance(key) : keyed.construct(key);
             DurableObject durable = DurableObject.of(made);
             if (durable != null) {
                 durable.origin().madeForAnother();
@@ -111,7 +113,7 @@ final class References implements StateOwners {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // It is an enum.
-    private static Object value(Class<?> type, String key) {
+    static Object value(Class<?> type, String key) {
         if (type.isEnum()) {
             return Enum.valueOf((Class) type, key);
         }

@@ -1,0 +1,95 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.Waiter;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One thread's construction of an object that the runtime needs. Other threads wait for its end. */
+final class Activation {
+    private static final long DEADLOCK_CHECK_MILLIS = 250;
+    private static final ThreadLocal<@Nullable Activation> CURRENT = new ThreadLocal<>();
+
+    private final Identity identity;
+    private final boolean replacesProvisional;
+    private final Thread thread = Thread.currentThread();
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private @Nullable Object winner;
+
+    /** Creates one for the calling thread. {@link ObjectOrigin} explains provisional objects. */
+    Activation(Identity identity, boolean replacesProvisional) {
+        this.identity = identity;
+        this.replacesProvisional = replacesProvisional;
+    }
+
+    /** Returns the calling thread's activation of an object; null if the application constructs it by itself. */
+    static @Nullable Activation of(Identity identity) {
+        Activation current = CURRENT.get();
+        return current != null && current.identity.equals(identity) ? current : null;
+    }
+
+    boolean replacesProvisional() {
+        return replacesProvisional;
+    }
+
+    /** Notes that another object has the identity, so that the constructor is about to throw. */
+    void lostTo(Object other) {
+        winner = other;
+    }
+
+    /**
+     * Returns the constructed object, or the one that had its identity first. Other threads share the object, so a
+     * rollback of the caller must not undo its construction.
+     */
+    Object run(Supplier<?> construction) {
+        Activation outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            AtomicReference<@Nullable Object> constructed = new AtomicReference<>();
+            UndoLog.apart(() -> constructed.set(construction.get()));
+            return Objects.requireNonNull(constructed.get(), () -> "The factory returned null for " + identity);
+        } catch (RuntimeException failure) {
+            if (winner == null) {
+                throw failure;
+            }
+            return winner;
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    boolean isOfThisThread() {
+        return thread == Thread.currentThread();
+    }
+
+    void end() {
+        ended.countDown();
+    }
+
+    /** Waits for the end, and preserves an interrupt. */
+    void await() {
+        boolean interrupted = false;
+        try (Waiter waiter = Waiter.begin(
+                () -> ended.getCount() == 0 ? null : thread, () -> "waits for " + identity + " to be loaded")) {
+            while (ended.getCount() > 0) {
+                try {
+                    if (!ended.await(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                        waiter.check(
+                                "do not use other durable objects in its constructor or in an @AfterRecovery method");
+                    }
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

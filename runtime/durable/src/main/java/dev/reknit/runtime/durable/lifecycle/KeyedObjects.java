@@ -1,0 +1,172 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.StateRecoveryException;
+import dev.reknit.runtime.durable.Identity;
+import java.lang.reflect.Constructor;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the one live object for each key of a class, and loads it if there is none. Thread-safe. */
+public final class KeyedObjects {
+    private final Durables durables;
+    private final DurableClass type;
+    private final ObjectCache cache;
+    private final Class<?> keyType;
+    private final @Nullable Constructor<?> constructor;
+
+    /** By the keys that callers pass, so that a hit converts and allocates nothing. */
+    private final Map<Object, ObjectCache.Entry> cached = new ConcurrentHashMap<>();
+
+    private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
+    private volatile @Nullable Function<Object, ?> registered;
+
+    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache) {
+        Class<?> declared = DurableClass.keyType(type.type());
+        if (declared == null) {
+            throw new IllegalArgumentException(
+                    type.type().getName() + " has no @Key. Add one, or construct its only object with new");
+        }
+        this.durables = durables;
+        this.type = type;
+        this.cache = cache;
+        this.keyType = declared;
+        this.constructor = References.constructor(type.type());
+    }
+
+    /** Sets the factory for callers that pass none. */
+    public void register(Function<Object, ?> factory) {
+        registered = factory;
+    }
+
+    /** Returns the object with a key; null if there is none, unless it {@code creates} one. */
+    public @Nullable Object get(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
+        while (true) {
+            ObjectCache.Entry entry = cached.get(key);
+            if (entry != null && !entry.isClosed()) {
+                cache.touch(entry);
+                return entry.object();
+            }
+            if (entry != null) {
+                cache.remove(entry);
+            }
+            Identity identity = identity(key);
+            Activation own = new Activation(identity, factory != null || registered != null);
+            Activation other = loading.putIfAbsent(identity, own);
+            if (other == null) {
+                try {
+                    return load(own, identity, key, factory, creates);
+                } finally {
+                    loading.remove(identity);
+                    own.end();
+                }
+            }
+            if (other.isOfThisThread()) {
+                return beingLoaded(identity);
+            }
+            other.await();
+        }
+    }
+
+    /** Returns the identity for a key or its text. */
+    public Identity identity(Object key) {
+        return new Identity(type.name(), type.text(typed(key)));
+    }
+
+    private Object typed(Object key) {
+        if (keyType.isInstance(key)) {
+            return key;
+        }
+        try {
+            if (key instanceof String
+                    || (keyType != String.class && (key instanceof Number || key instanceof Character))) {
+                return References.value(keyType, key.toString());
+            }
+        } catch (IllegalArgumentException | IndexOutOfBoundsException unparsable) {
+            // Rejected below.
+        }
+        throw new IllegalArgumentException("The @Key of " + type.type().getName() + " is a " + keyType.getSimpleName()
+                + ", but the " + key.getClass().getSimpleName() + " " + key
+                + " was passed. Pass a key of that type, or its text");
+    }
+
+    private Object beingLoaded(Identity identity) {
+        DurableObject durable = durables.find(type.store(), identity);
+        Object object = durable == null ? null : durable.front();
+        if (object == null) {
+            throw new IllegalStateException(
+                    identity + " is requested by its own factory or constructor. Use new in the factory");
+        }
+        return object;
+    }
+
+    private @Nullable Object load(
+            Activation activation,
+            Identity identity,
+            Object key,
+            @Nullable Function<Object, ?> factory,
+            boolean creates) {
+        DurableObject alive = durables.find(type.store(), identity);
+        if (alive == null && !creates && !durables.exists(type, identity)) {
+            return null;
+        }
+        Object object = alive == null
+                        || alive.state() == DurableObject.State.CLOSED
+                        || (alive.origin().isProvisional() && activation.replacesProvisional())
+                ? null
+                : alive.front();
+        if (object == null) {
+            object = activation.run(() -> factory != null ? factory.apply(key) : construct(typed(key)));
+        }
+        adopt(object, identity);
+        cache.add(new ObjectCache.Entry(cached, key, object));
+        return object;
+    }
+
+    private void adopt(Object object, Identity identity) {
+        DurableObject durable = DurableObject.of(object);
+        if (durable == null || !durable.identity().equals(identity)) {
+            throw new IllegalStateException(identity + " was requested, but the factory or constructor returned "
+                    + (durable == null ? "an object that is not durable" : durable)
+                    + ". Construct that class, and assign the key to its @Key field unchanged");
+        }
+        durable.origin().obtainedByKey();
+        try {
+            if (durable.state() == DurableObject.State.WAITING) {
+                durable.recover(Objects.requireNonNull(durable.object())); // Or waits for the thread that does.
+            }
+        } finally {
+            if (durable.state() == DurableObject.State.FAILED) {
+                durable.store().claims().leave(durable);
+            }
+        }
+        if (durable.state() == DurableObject.State.FAILED) {
+            throw new StateRecoveryException(identity + " cannot be used: " + durable.ending(), null);
+        }
+    }
+
+    /** Constructs an object with the registered factory, or else with the constructor that takes the key. */
+    Object construct(Object key) {
+        Function<Object, ?> factory = registered;
+        if (factory != null) {
+            return factory.apply(key);
+        }
+        if (constructor == null) {
+            throw new IllegalArgumentException(type.type().getName() + " " + References.WHY
+                    + ". Pass a factory, or set one with Checkpoints.register");
+        }
+        try {
+            return constructor.newInstance(key);
+        } catch (ReflectiveOperationException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException(
+                            "The constructor of " + identity(key) + " failed", e.getCause() == null ? e : e.getCause());
+        }
+    }
+}

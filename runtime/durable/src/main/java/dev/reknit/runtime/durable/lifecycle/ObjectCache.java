@@ -1,0 +1,95 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.RemovalCause;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.StoreSettings;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the recently used objects of one store reachable, up to a size and an idle time. Passivation only drops this
+ * reference, so an object that is still in use remains the one object of its key. Thread-safe.
+ */
+final class ObjectCache {
+    private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
+
+    /** Estimates of the heap for the bookkeeping of an object, and for each byte of its encoded state. */
+    private static final int OBJECT_BYTES = 8 << 10;
+
+    private static final int HEAP_PER_ENCODED_BYTE = 8;
+
+    private final Cache<Entry, Entry> entries;
+    private final long maxWeight;
+
+    /** An object under one key in the map of its class. */
+    static final class Entry {
+        private final Map<Object, Entry> map;
+        private final Object key;
+        private final Object object;
+        private final @Nullable DurableObject durable;
+        private volatile int weight;
+
+        Entry(Map<Object, Entry> map, Object key, Object object) {
+            this.map = map;
+            this.key = key;
+            this.object = object;
+            this.durable = DurableObject.of(object);
+        }
+
+        Object object() {
+            return object;
+        }
+
+        /** Returns whether the object was released or removed, or its store was closed. */
+        boolean isClosed() {
+            return durable != null && durable.state() == DurableObject.State.CLOSED;
+        }
+    }
+
+    ObjectCache(StoreSettings settings, Environment environment) {
+        long bytes = settings.bytes("cacheBytes", 0, Runtime.getRuntime().maxMemory() / 8);
+        // An object that is larger than the cache would be loaded for each call.
+        maxWeight = Math.min(Integer.MAX_VALUE, Math.max(OBJECT_BYTES, bytes / 2));
+        entries = Caffeine.newBuilder()
+                .maximumWeight(bytes)
+                .<Entry, Entry>weigher((entry, same) -> entry.weight)
+                .expireAfterAccess(settings.duration("cacheIdle", DEFAULT_IDLE))
+                .ticker(environment.clock()::nanoTime)
+                .executor(Runnable::run)
+                .evictionListener(this::evicted)
+                .build();
+    }
+
+    void add(Entry entry) {
+        entry.weight = weigh(entry);
+        entry.map.put(entry.key, entry);
+        entries.put(entry, entry);
+    }
+
+    /** Notes a use of an object, which may have grown since the last one. */
+    void touch(Entry entry) {
+        if (entries.getIfPresent(entry) == null || weigh(entry) > entry.weight * 3L / 2) {
+            add(entry);
+        }
+    }
+
+    void remove(Entry entry) {
+        entry.map.remove(entry.key, entry);
+        entries.invalidate(entry);
+    }
+
+    private int weigh(Entry entry) {
+        long encoded =
+                entry.durable == null ? 0 : entry.durable.unsaved().volume().stateBytes();
+        return (int) Math.min(maxWeight, OBJECT_BYTES + HEAP_PER_ENCODED_BYTE * encoded);
+    }
+
+    private void evicted(@Nullable Entry entry, @Nullable Entry same, RemovalCause cause) {
+        if (entry != null) {
+            entry.map.remove(entry.key, entry);
+        }
+    }
+}
