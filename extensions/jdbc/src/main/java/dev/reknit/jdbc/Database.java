@@ -151,6 +151,10 @@ final class Database implements AutoCloseable {
         return replaced != null ? replaced : dialect().now();
     }
 
+    long timeoutMillis() {
+        return timeoutMillis;
+    }
+
     long attemptMillis() {
         return attemptMillis;
     }

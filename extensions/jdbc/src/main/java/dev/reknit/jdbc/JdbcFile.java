@@ -56,7 +56,7 @@ final class JdbcFile implements DataFile {
         size = Math.max(size, end);
     }
 
-    private static boolean isZero(ByteBuffer data) {
+    static boolean isZero(ByteBuffer data) {
         for (int i = data.position(); i < data.limit(); i++) {
             if (data.get(i) != 0) {
                 return false;

@@ -7,8 +7,6 @@ import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * meanwhile, so the list of files is kept in memory.
  */
 final class JdbcFolder implements RemoteFolder {
-    private static final int BITS_OF_A_PIECE = 32;
+    static final int BITS_OF_A_PIECE = 32;
 
     private final String place;
     private final Database database;
@@ -62,7 +60,7 @@ final class JdbcFolder implements RemoteFolder {
     private static void checkIsNotShared(Database database, String name) {
         boolean checked = false;
         try {
-            if (database.has(Table.LEASE) && !ObjectName.all(database, name).isEmpty()) {
+            if (new SharedMigration(database, name).isShared()) {
                 throw new StoreException(
                         "The store " + name + " in " + database + " is shared by several processes. Set"
                                 + " reknit.store.<name>.shared = on here, too, or give this store another name there",
@@ -195,7 +193,7 @@ final class JdbcFolder implements RemoteFolder {
         JdbcFile replaced = files.get(to);
         transactWithout(replaced, connection -> {
             if (replaced != null) {
-                remove(connection, replaced.number());
+                pieces.deleteFile(connection, replaced.number());
             }
             Sql.update(
                     connection,
@@ -211,7 +209,7 @@ final class JdbcFolder implements RemoteFolder {
     @Override
     public synchronized void delete(String name) throws IOException {
         JdbcFile file = (JdbcFile) open(name);
-        transactWithout(file, connection -> remove(connection, file.number()));
+        transactWithout(file, connection -> pieces.deleteFile(connection, file.number()));
         files.remove(name);
     }
 
@@ -229,11 +227,6 @@ final class JdbcFolder implements RemoteFolder {
                 deleted.setDeleted(false);
             }
         }
-    }
-
-    private void remove(Connection connection, long file) throws SQLException {
-        Sql.update(connection, "delete from reknit_piece where folder = ? and file = ?", lease.id(), file);
-        Sql.update(connection, "delete from reknit_file where folder = ? and file = ?", lease.id(), file);
     }
 
     @Override

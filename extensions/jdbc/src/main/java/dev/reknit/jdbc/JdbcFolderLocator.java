@@ -3,10 +3,12 @@ package dev.reknit.jdbc;
 import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderLocator;
+import dev.reknit.runtime.store.FolderLocator.Held;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreException;
 import java.io.IOException;
 import java.sql.Driver;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +32,9 @@ public final class JdbcFolderLocator implements FolderLocator {
     @Override
     public List<Held> held(String place) {
         try (Database database = connect(place).allowingStandby()) {
-            return database.has(Table.LEASE) ? new Leases(database).held() : List.of();
+            List<Held> held = new ArrayList<>(database.has(Table.LEASE) ? new Leases(database).held() : List.of());
+            held.addAll(database.has(Table.OBJECT) ? ObjectRows.held(database) : List.of());
+            return held;
         } catch (IOException e) {
             throw new StoreException(
                     "Cannot read who has what in " + Places.of(place) + ": " + e.getMessage() + ".", e);
@@ -42,7 +46,7 @@ public final class JdbcFolderLocator implements FolderLocator {
         String url = place.replaceFirst("#.*$", "");
         Map<Member, String> objects = new LinkedHashMap<>();
         try (Database database = connect(place).allowingStandby()) {
-            if (database.has(Table.LEASE)) {
+            if (database.has(Table.FILE)) {
                 for (ObjectName each : ObjectName.all(database, name(place))) {
                     objects.put(each.object(), url + "#" + each.text());
                 }
@@ -65,20 +69,15 @@ public final class JdbcFolderLocator implements FolderLocator {
         if (!isObject(database, name)) {
             return JdbcFolder.open(database, name, JdbcStore.LEASE.toMillis());
         }
-        LeaseKeeper keeper = new LeaseKeeper(new Leases(database), JdbcStore.LEASE.toMillis());
-        return JdbcFolder.open(database, keeper, ObjectName.PREFIX + name, database + "#" + name);
+        return JdbcSharedStore.openFolder(database, ObjectName.parse(name));
     }
 
     /** Whether a name is that of an object in a shared store. */
     private static boolean isObject(Database database, String name) {
         boolean known = false;
         try {
-            boolean is = database.has(Table.LEASE)
-                    && database.transact((connection, again) -> Sql.number(
-                                    connection,
-                                    "select count(*) from reknit_lease where name = ?",
-                                    ObjectName.PREFIX + name)
-                            > 0);
+            boolean is = name.contains("/")
+                    && new SharedMigration(database, ObjectName.parse(name).store()).isShared();
             known = true;
             return is;
         } catch (IOException e) {

@@ -1,48 +1,76 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.Folder;
-import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
+import dev.reknit.runtime.store.InlineStore;
+import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLockedException;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
-/** A store in a database that several processes use: each object has a folder and a lease of its own. */
+/**
+ * A store in a database that several processes use. Each object has a {@linkplain ObjectRows row} that names its owner,
+ * and an {@link ObjectFolder}. The process has one {@link ProcessLease} and one {@link RequestPoller}, however many
+ * objects it holds. Thread-safe.
+ */
 final class JdbcSharedStore implements SharedStore {
     private final Database database;
     private final String name;
-    private final LeaseKeeper keeper;
     private final FolderStoreSettings settings;
+    private final ProcessLease lease;
+    private final ObjectRows rows;
+    private final RequestPoller poller;
 
-    private JdbcSharedStore(Database database, String name, LeaseKeeper keeper, FolderStoreSettings settings) {
+    /** The objects of this process; empty while one is being acquired. */
+    private final Map<ObjectName, Optional<OwnedObject>> held = new ConcurrentHashMap<>();
+
+    private final Set<OwnedObject> suspended = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean recovering = new AtomicBoolean();
+    private final AtomicBoolean outageReported = new AtomicBoolean();
+    private volatile long confirmedTerm;
+    private volatile boolean closing;
+    private volatile boolean closesWithObject;
+
+    private JdbcSharedStore(Database database, String name, long leaseMillis, FolderStoreSettings settings)
+            throws IOException {
         this.database = database;
         this.name = name;
-        this.keeper = keeper;
         this.settings = settings;
+        this.lease = new ProcessLease(database, leaseMillis, database + "#" + name);
+        this.rows = new ObjectRows(database, lease.name());
+        this.confirmedTerm = lease.term();
+        this.poller = new RequestPoller(rows, this::notifyHolder, this::recoverLater);
     }
 
     /**
-     * Opens a store, or begins it.
+     * Opens, creates or migrates a store.
      *
      * @param database belongs to the store from now on
      */
     static JdbcSharedStore open(Database database, String name, long leaseMillis, FolderStoreSettings settings) {
         JdbcSharedStore opened = null;
         try {
-            database.require(Table.LEASE, Table.FILE, Table.PIECE);
-            if (ObjectName.isOneFolder(database, name)) {
+            database.require(Table.LEASE, Table.FILE, Table.PIECE, Table.OBJECT);
+            SharedMigration migration = new SharedMigration(database, name);
+            if (!migration.mark()) {
                 throw new StoreException(
                         "The store " + name + " in " + database + " was created for a single process, and cannot be"
                                 + " shared. Remove reknit.store.<name>.shared, or give this store another name there",
                         null);
             }
-            LeaseKeeper keeper = new LeaseKeeper(new Leases(database), leaseMillis);
-            opened = new JdbcSharedStore(database, name, keeper, settings);
+            migration.listAll();
+            opened = new JdbcSharedStore(database, name, leaseMillis, settings);
+            opened.poller.pollLater();
             return opened;
         } catch (IOException e) {
             throw new StoreException(
@@ -54,84 +82,241 @@ final class JdbcSharedStore implements SharedStore {
         }
     }
 
-    @Override
-    public Store open(Member object, List<String> formerNames) {
-        ObjectName own = new ObjectName(name, object);
-        formerNames.forEach(each -> takeOver(new ObjectName(name, new Member(each, object.key())), own));
-        return FolderStore.open(folder(own), settings);
-    }
-
-    private JdbcFolder folder(ObjectName object) {
-        return JdbcFolder.open(database.retain(), keeper, object.ofLease(), database + "#" + object.text());
-    }
-
-    /** What an object has under a former name goes on under its own. If it has something under both, neither goes on from the other. */
-    private void takeOver(ObjectName former, ObjectName own) {
+    /** Acquires the folder of one object for the command line. Closing it closes the database. */
+    static Folder openFolder(Database database, ObjectName object) {
+        JdbcSharedStore store =
+                open(database, object.store(), JdbcStore.LEASE.toMillis(), FolderStoreSettings.DEFAULTS);
         try {
-            database.transact((connection, again) -> {
-                if (isThere(connection, former) && !isThere(connection, own)) {
-                    rename(connection, former, own);
-                }
-                return true;
-            });
-        } catch (IOException e) {
-            throw new StoreException(
-                    "Cannot look for " + former.text() + " in " + database + ": " + e.getMessage() + ".", e);
+            store.closesWithObject = true;
+            return store.call("open " + object.text(), () -> new ObjectFolder(store.own(object, pinned(List.of()))));
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
         }
     }
 
-    private static boolean isThere(Connection connection, ObjectName object) throws SQLException {
-        return Sql.number(connection, "select count(*) from reknit_lease where name = ?", object.ofLease()) > 0;
+    private static Request pinned(List<String> formerNames) {
+        return new Request(formerNames, false, true, () -> {}, () -> {});
     }
 
-    private static void rename(Connection connection, ObjectName from, ObjectName to) throws SQLException {
-        try (PreparedStatement update =
-                connection.prepareStatement("update reknit_lease set name = ? where name = ?")) {
-            update.setString(1, to.ofLease());
-            update.setString(2, from.ofLease());
-            update.executeUpdate();
+    @Override
+    public Store open(Member object, List<String> formerNames) {
+        return acquire(object, pinned(formerNames)).store();
+    }
+
+    @Override
+    public Ownership acquire(Member object, Request request) {
+        ObjectName own = new ObjectName(name, object);
+        return call("load " + own.text(), () -> {
+            for (String each : request.formerNames()) {
+                rename(new ObjectName(name, new Member(each, object.key())), own, request);
+            }
+            OwnedObject owned = own(own, request);
+            try {
+                ObjectFolder folder = new ObjectFolder(owned);
+                return new Loaded(new InlineStore(folder, settings), folder, owned);
+            } catch (IOException | RuntimeException | Error e) {
+                owned.release(false);
+                throw e;
+            }
+        });
+    }
+
+    private OwnedObject own(ObjectName object, Request request) throws IOException {
+        if (held.putIfAbsent(object, Optional.empty()) != null) {
+            throw new StoreLockedException(database + "#" + object.text(), "this process", "Release it first");
+        }
+        try {
+            OwnedObject owned =
+                    new OwnedObject(this, object, request, new Acquisition(rows, lease, object, request).run());
+            held.put(object, Optional.of(owned));
+            return owned;
+        } finally {
+            held.remove(object, Optional.empty());
+        }
+    }
+
+    /** If objects exist under both names, each keeps its own state. */
+    private void rename(ObjectName former, ObjectName own, Request request) throws IOException {
+        if (rows.contains(former) && !rows.contains(own)) {
+            OwnedObject owned = own(former, request);
+            try {
+                owned.rename(own);
+            } finally {
+                owned.release(owned.isNew());
+            }
+        }
+    }
+
+    private record Loaded(Store store, ObjectFolder folder, OwnedObject owned) implements Ownership {
+        @Override
+        public boolean isCertain() {
+            return store.failure() == null && owned.isCertain();
+        }
+
+        @Override
+        public boolean confirm() {
+            try {
+                owned.confirm();
+            } catch (IOException e) {
+                if (store.failure() == null) {
+                    throw new StoreException(
+                            "The store in " + owned + " is unavailable: " + e.getMessage()
+                                    + ". It resumes by itself; try again later.",
+                            e);
+                }
+            }
+            return store.failure() == null;
+        }
+
+        @Override
+        public void recovered() {
+            folder.dropPrefetched();
+        }
+
+        @Override
+        public void drained() {
+            owned.drained();
         }
     }
 
     @Override
     public List<Member> objects() {
-        try {
-            return ObjectName.all(database, name).stream()
-                    .map(ObjectName::object)
-                    .toList();
-        } catch (IOException e) {
-            throw new StoreException("Cannot list the objects in " + this + ": " + e.getMessage() + ".", e);
-        }
+        return call("list the objects", () -> ObjectName.all(database, name)).stream()
+                .map(ObjectName::object)
+                .toList();
     }
 
-    /** Its lease goes last, and with its number, so that nobody who had it before writes for the next. */
+    @Override
+    public boolean contains(Member object) {
+        return call("look for an object", () -> rows.contains(new ObjectName(name, object)));
+    }
+
+    @Override
+    public List<String> keys(String type, @Nullable String after, int limit) {
+        return call("list the keys of " + type, () -> {
+            if (after == null) {
+                new SharedMigration(database, name).listRecent();
+            }
+            return rows.keys(name, type, after, limit);
+        });
+    }
+
+    @Override
+    public List<String> undelivered(String type, @Nullable String after, int limit) {
+        return call("list the outboxes of " + type, () -> rows.undelivered(name, type, after, limit));
+    }
+
     @Override
     public void delete(Member object) {
         ObjectName own = new ObjectName(name, object);
+        call("delete " + own.text(), () -> {
+            if (database.execute((connection, again) -> new Leases(database).find(connection, own.ofLease())) != null) {
+                OwnedObject owned = own(own, pinned(List.of()));
+                try {
+                    owned.delete();
+                } finally {
+                    owned.release(false);
+                }
+            }
+            return true;
+        });
+    }
+
+    private <T> T call(String action, IoThread.Task<T> task) {
         try {
-            if (!ObjectName.all(database, name).contains(own)) {
-                return;
-            }
-            try (Folder folder = folder(own)) {
-                for (String each : folder.list()) {
-                    folder.delete(each);
-                }
-            }
-            database.transact((connection, again) -> {
-                try (PreparedStatement delete =
-                        connection.prepareStatement("delete from reknit_lease where name = ? and expires = 0")) {
-                    delete.setString(1, own.ofLease());
-                    return delete.executeUpdate();
-                }
-            });
+            lease.checkAvailable();
+            return task.run();
         } catch (IOException e) {
-            throw new StoreException("Cannot delete " + own.text() + " in " + this + ": " + e.getMessage() + ".", e);
+            throw new StoreException("Cannot " + action + " in " + database + ": " + e.getMessage() + ".", e);
         }
+    }
+
+    private boolean notifyHolder(ObjectName object) {
+        Optional<OwnedObject> owned = held.get(object);
+        if (owned != null) {
+            owned.ifPresent(each -> each.request().whenWanted().run());
+        }
+        return owned != null;
+    }
+
+    private void recoverLater() {
+        if ((outageReported.get() || !suspended.isEmpty() || lease.term() > confirmedTerm)
+                && !recovering.getAndSet(true)) {
+            var unused = database.environment().scheduler().schedule(0, this::recover);
+        }
+    }
+
+    /** Resumes objects after an outage, and finds those that were taken while the lease was revoked. */
+    private void recover() {
+        try {
+            suspended.forEach(OwnedObject::resume);
+            if (suspended.isEmpty() && outageReported.getAndSet(false)) {
+                database.environment().publish(StoreCode.DATABASE_AVAILABLE.at(this));
+            }
+            long term = lease.term();
+            if (term > confirmedTerm) {
+                held.values().forEach(each -> each.ifPresent(JdbcSharedStore::confirmIfPinned));
+                confirmedTerm = term;
+            }
+        } finally {
+            recovering.set(false);
+        }
+    }
+
+    /** A movable object is confirmed by its next call. */
+    private static void confirmIfPinned(OwnedObject owned) {
+        try {
+            if (!owned.request().movable()) {
+                owned.confirm();
+            }
+        } catch (IOException reported) {
+            // The object has failed, or is suspended.
+        }
+    }
+
+    void suspended(OwnedObject owned, IOException why) {
+        suspended.add(owned);
+        if (lease.outage() == null && !outageReported.getAndSet(true)) {
+            database.environment().publish(StoreCode.DATABASE_UNAVAILABLE.at(this, why.getMessage()));
+        }
+    }
+
+    void resumed(OwnedObject owned) {
+        suspended.remove(owned);
+    }
+
+    void released(ObjectName object, OwnedObject owned) {
+        suspended.remove(owned);
+        held.remove(object);
+        if (closesWithObject) {
+            close();
+        }
+    }
+
+    ObjectRows rows() {
+        return rows;
+    }
+
+    ProcessLease lease() {
+        return lease;
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    @Override
+    public void beginClosing() {
+        closing = true;
     }
 
     @Override
     public void close() {
-        database.close();
+        try (database;
+                lease) {
+            poller.close();
+        }
     }
 
     @Override

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Renews the leases of this process in a database, all at once, at a third of their length. Safe for use by several threads. */
 final class LeaseKeeper {
-    private static final int RENEWALS = 3;
+    static final int RENEWALS = 3;
 
     /** How long the next process waits for one that has ended in good order, though its stores were open to the last. */
-    private static final long LAST_MILLIS = 1_500;
+    static final long LAST_MILLIS = 1_500;
 
-    private static final long RELEASE_MILLIS = 3_000;
+    static final long RELEASE_MILLIS = 3_000;
 
     private final Leases leases;
     private volatile long millis;

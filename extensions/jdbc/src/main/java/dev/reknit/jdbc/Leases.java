@@ -89,7 +89,7 @@ record Leases(Database database) {
     }
 
     /** Outside of strict mode, MySQL would truncate it. */
-    private void checkLength(String name) throws SQLException {
+    void checkLength(String name) throws SQLException {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (database.dialect() == Dialect.MYSQL && bytes > MAX_MYSQL_NAME_BYTES) {
             throw new SQLException("name and key have " + bytes + " bytes; allowed: " + MAX_MYSQL_NAME_BYTES, "22001");
@@ -121,7 +121,7 @@ record Leases(Database database) {
         return "id, token, holder, process, expires, " + database.now();
     }
 
-    private static Row row(ResultSet rows) throws SQLException {
+    static Row row(ResultSet rows) throws SQLException {
         Holder holder = new Holder(rows.getString(3), rows.getString(4));
         return new Row(rows.getLong(1), rows.getLong(2), holder, rows.getLong(5), rows.getLong(6));
     }
@@ -232,7 +232,7 @@ record Leases(Database database) {
         return database.execute((connection, again) -> Sql.list(
                 connection,
                 "select name, token, holder, expires from reknit_lease where expires > " + database.now()
-                        + " order by name",
+                        + " and expires < " + SharedMigration.FENCED + " order by name",
                 row -> new Held(
                         row.getString(1), row.getLong(2), row.getString(3), Instant.ofEpochMilli(row.getLong(4)))));
     }

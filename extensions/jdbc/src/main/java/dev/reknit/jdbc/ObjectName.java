@@ -2,6 +2,7 @@ package dev.reknit.jdbc;
 
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.List;
 
 /**
@@ -11,6 +12,9 @@ import java.util.List;
  */
 record ObjectName(String store, Member object) {
     static final String PREFIX = "object ";
+
+    /** The variant of UTF-8 whose bytes sort as Java's strings do. */
+    private static final Charset CESU_8 = Charset.forName("CESU-8");
 
     String text() {
         String named = escaped(store) + "/" + escaped(object.name());
@@ -29,27 +33,32 @@ record ObjectName(String store, Member object) {
         return escaped.replace("%2F", "/").replace("%25", "%");
     }
 
-    private static ObjectName parse(String text) {
+    static ObjectName parse(String text) {
         String[] parts = text.split("/", 3);
         return new ObjectName(plain(parts[0]), new Member(plain(parts[1]), parts.length < 3 ? null : parts[2]));
     }
 
-    /** The objects of a shared store; none if it is not one. */
-    static List<ObjectName> all(Database database, String store) throws IOException {
-        String prefix = PREFIX + escaped(store) + "/";
-        return database.execute((connection, again) -> Sql.list(
-                connection,
-                "select name from reknit_lease where name like ? escape '!' order by name",
-                row -> parse(row.getString(1).substring(PREFIX.length())),
-                prefix.replaceAll("[!%_]", "!$0") + "%"));
+    /** Returns the name in {@code reknit_object}. */
+    byte[] bytes() {
+        return text().getBytes(CESU_8);
     }
 
-    /** Whether a store has all of its objects in one folder. */
-    static boolean isOneFolder(Database database, String store) throws IOException {
-        return database.transact((connection, again) -> Sql.number(
-                        connection,
-                        "select count(*) from reknit_file where folder in (select id from reknit_lease where name = ?)",
-                        JdbcFolder.prefixed(store))
-                > 0);
+    static ObjectName of(byte[] bytes) {
+        return parse(new String(bytes, CESU_8));
+    }
+
+    /** Returns the pattern for the rows of a store's objects in {@code reknit_lease}, with {@code !} as its escape. */
+    static String pattern(String store) {
+        return (PREFIX + escaped(store) + "/").replaceAll("[!%_]", "!$0") + "%";
+    }
+
+    /** Returns the saved objects of a shared store, migrated or not; none if it is not one. */
+    static List<ObjectName> all(Database database, String store) throws IOException {
+        return database.execute((connection, again) -> Sql.list(
+                connection,
+                "select name from reknit_lease l where name like ? escape '!'"
+                        + " and exists (select 1 from reknit_file f where f.folder = l.id) order by name",
+                row -> parse(row.getString(1).substring(PREFIX.length())),
+                pattern(store)));
     }
 }

@@ -33,7 +33,7 @@ record Pieces(long folder) {
         return bytes;
     }
 
-    private static void lay(byte[] piece, long at, byte[] over) {
+    static void lay(byte[] piece, long at, byte[] over) {
         int from = (int) Math.max(0, -at);
         int to = (int) Math.min(piece.length, over.length - at);
         if (to > from) {
@@ -55,6 +55,11 @@ record Pieces(long folder) {
     boolean isThere(Connection connection, long file) throws SQLException {
         return Sql.number(connection, "select count(*) from reknit_file where folder = ? and file = ?", folder, file)
                 == 1;
+    }
+
+    void deleteFile(Connection connection, long file) throws SQLException {
+        Sql.update(connection, "delete" + OF_FILE, folder, file);
+        Sql.update(connection, "delete from reknit_file where folder = ? and file = ?", folder, file);
     }
 
     /** Deletes the pieces that lie entirely in a range. */

@@ -13,6 +13,7 @@ enum Table {
     LEASE,
     FILE,
     PIECE,
+    OBJECT,
     DECISION,
     QUORUM;
 

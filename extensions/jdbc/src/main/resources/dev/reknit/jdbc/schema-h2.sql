@@ -28,6 +28,21 @@ create table if not exists reknit_piece (
     primary key (folder, file, position, number)
 );
 
+-- The objects of shared stores: which process holds each, and which one waits for it.
+create table if not exists reknit_object (
+    id bigint primary key,
+    name varbinary not null unique,
+    version bigint not null,
+    owner varchar not null,
+    movable boolean not null,
+    outbox boolean not null,
+    asked varchar not null default '',
+    waiter varchar not null default '',
+    since bigint not null default 0,
+    unique (asked, id),
+    unique (outbox, name)
+);
+
 -- Outcomes of transactions that changed both rows and durable objects.
 create table if not exists reknit_decision (
     id varchar primary key,

@@ -28,6 +28,21 @@ create table if not exists reknit_piece (
     primary key (folder, file, position, number)
 ) engine = InnoDB row_format = dynamic character set utf8mb4 collate utf8mb4_bin;
 
+-- The objects of shared stores: which process holds each, and which one waits for it.
+create table if not exists reknit_object (
+    id bigint primary key,
+    name varbinary(3000) not null unique,
+    version bigint not null,
+    owner varbinary(100) not null,
+    movable boolean not null,
+    outbox boolean not null,
+    asked varbinary(100) not null default '',
+    waiter varbinary(100) not null default '',
+    since bigint not null default 0,
+    unique (asked, id),
+    unique (outbox, name)
+) engine = InnoDB row_format = dynamic character set utf8mb4 collate utf8mb4_bin;
+
 -- Outcomes of transactions that changed both rows and durable objects.
 create table if not exists reknit_decision (
     id varchar(200) primary key,

@@ -72,9 +72,8 @@ class SharedStoreTest {
         LongBinaryOperator there = deposits();
         assertThatThrownBy(() -> in(other, () -> there.applyAsLong(1, 5)))
                 .isInstanceOf(StoreLockedException.class)
-                .hasMessageContaining(
-                        "#default/dev.reknit.jdbc.woven.Account/owner 1 is open already, by this process, process "
-                                + ProcessHandle.current().pid());
+                .hasMessageContaining("#default/dev.reknit.jdbc.woven.Account/owner 1 is held by this process, process "
+                        + ProcessHandle.current().pid());
         assertThat(in(other, () -> there.applyAsLong(2, 5))).isEqualTo(5);
         assertThat(in(one, () -> kept.applyAsLong(5))).isEqualTo(10);
         Stores.of(one).close();

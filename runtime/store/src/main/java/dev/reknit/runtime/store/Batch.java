@@ -116,7 +116,8 @@ final class Batch {
             throw tooLong("more than " + maxRecordBytes + " bytes");
         }
         int needed = Math.addExact(buffer.capacity(), Math.max(buffer.capacity(), Frame.HEADER));
-        buffer = ByteBuffer.allocateDirect(needed).put(buffer.flip());
+        buffer = (buffer.isDirect() ? ByteBuffer.allocateDirect(needed) : ByteBuffer.allocate(needed))
+                .put(buffer.flip());
     }
 
     private IllegalArgumentException tooLong(String found) {

@@ -85,7 +85,7 @@ public final class FolderStore implements Store {
     }
 
     /** Nothing is written to a store before all that it builds on is safe in its log, so no crash explains that. */
-    private static void check(Folder folder, @Nullable Snapshot newest, long last) {
+    static void check(Folder folder, @Nullable Snapshot newest, long last) {
         if (newest != null && newest.position() > last) {
             String text = "it is of position " + newest.position() + ", and the log ends at " + last
                     + ": files of the log are missing, or are older than this one";
@@ -213,7 +213,7 @@ public final class FolderStore implements Store {
         close(folder);
     }
 
-    private static void close(Folder folder) {
+    static void close(Folder folder) {
         try {
             folder.close();
         } catch (IOException e) {

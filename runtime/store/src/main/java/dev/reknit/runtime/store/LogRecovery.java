@@ -85,7 +85,7 @@ final class LogRecovery {
     }
 
     /** The last segment, if all are whole and fit together. */
-    private SegmentScan scan(List<Long> firsts, Reading reading) throws IOException {
+    SegmentScan scan(List<Long> firsts, Reading reading) throws IOException {
         SegmentScan last = null;
         for (int i = 0; i < firsts.size(); i++) {
             long following = i == firsts.size() - 1 ? 0 : firsts.get(i + 1);

@@ -48,7 +48,9 @@ final class ReadAheadBuffer {
         this.file = file;
         this.end = end;
         this.bytes = (int) Math.min(bytes, end);
-        this.buffer = ByteBuffer.allocateDirect(this.bytes + overlap());
+        // Direct memory is freed late, which adds up when many small files are read.
+        int capacity = this.bytes + overlap();
+        this.buffer = end <= OVERLAP ? ByteBuffer.allocate(capacity) : ByteBuffer.allocateDirect(capacity);
     }
 
     /** Room for the beginning of a record; none where all is read at once. */

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.store;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,79 @@ public interface SharedStore extends AutoCloseable {
      * @throws StoreException if it cannot be opened
      */
     Store open(Member object, List<String> formerNames);
+
+    /**
+     * The terms on which a process acquires an object.
+     *
+     * @param formerNames as for {@link SharedStore#open}
+     * @param movable whether this process hands the object over on request, and waits for any holder
+     * @param hasOutbox whether the object counts as {@link SharedStore#undelivered} until it is drained
+     * @param whenWanted runs repeatedly while another process waits for the object, and when it is lost; must not block
+     * @param whileWaiting runs repeatedly while this thread waits for another process, and may throw to end that
+     * @hidden Internal; not part of the API.
+     */
+    record Request(
+            List<String> formerNames, boolean movable, boolean hasOutbox, Runnable whenWanted, Runnable whileWaiting) {}
+
+    /**
+     * An acquired object. Closing its store releases it.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    interface Ownership {
+        /** Returns the object's store. */
+        Store store();
+
+        /** Returns whether no other process can have taken the object, without asking the server. */
+        default boolean isCertain() {
+            return store().failure() == null;
+        }
+
+        /**
+         * Asks the server whether this process still has the object.
+         *
+         * @throws StoreException if it is unavailable
+         */
+        default boolean confirm() {
+            return isCertain();
+        }
+
+        /** Drops the data that was prefetched for recovery. */
+        default void recovered() {}
+
+        /** Notes, right before the release, that the object's outboxes are empty. */
+        default void drained() {}
+    }
+
+    /** As {@link #open}, on the given terms. */
+    default Ownership acquire(Member object, Request request) {
+        Store store = open(object, request.formerNames());
+        return () -> store;
+    }
+
+    /** Returns whether an object is saved, or alive in some process. */
+    default boolean contains(Member object) {
+        return objects().contains(object);
+    }
+
+    /** Returns a page of the sorted keys of a class: those after a key, or the first ones for null. */
+    default List<String> keys(String name, @Nullable String after, int limit) {
+        return objects().stream()
+                .filter(each -> each.name().equals(name))
+                .flatMap(each -> Stream.ofNullable(each.key()))
+                .filter(each -> after == null || each.compareTo(after) > 0)
+                .sorted()
+                .limit(limit)
+                .toList();
+    }
+
+    /** As {@link #keys}, for the objects that no process holds and that may have messages in an outbox. */
+    default List<String> undelivered(String name, @Nullable String after, int limit) {
+        return List.of();
+    }
+
+    /** Announces {@link #close}, which releases all objects at once. */
+    default void beginClosing() {}
 
     /**
      * The objects that there is anything of.

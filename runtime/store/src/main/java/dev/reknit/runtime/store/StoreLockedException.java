@@ -26,6 +26,16 @@ public final class StoreLockedException extends StoreException {
         this.holder = holder;
     }
 
+    /**
+     * Creates the exception for an object of a shared store.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public StoreLockedException(String object, String holder, String remedy) {
+        super("The object " + object + " is held by " + holder + ". " + remedy + ".", null);
+        this.holder = holder;
+    }
+
     /** The same, with the stack of the thread that asked for the store. */
     StoreLockedException(StoreLockedException there) {
         super(String.valueOf(there.getMessage()), there);

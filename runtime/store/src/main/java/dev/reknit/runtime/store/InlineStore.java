@@ -1,0 +1,294 @@
+package dev.reknit.runtime.store;
+
+import dev.reknit.Durability;
+import dev.reknit.runtime.time.SystemTime;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of one object of a {@link SharedStore}. It has the files of a {@link FolderStore}, but no thread and no
+ * buffer of its own, and neither opening nor closing writes anything.
+ *
+ * <p>The first caller that waits for a record commits all queued ones, so concurrent calls still share a commit.
+ * Records that nobody waits for are committed by a pool. The folder has to buffer writes, also during an outage, and to
+ * commit them in order when it is synced. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class InlineStore implements Store {
+    private static final Executor BACKGROUND = IoThread.pool("reknit-object-commits", 8);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int BATCH_BYTES = 512;
+
+    private final RemoteFolder folder;
+    private final LogSettings settings;
+    private final StoreEncryption secrets;
+    private final Snapshots snapshots;
+
+    /** Guards changes of the segments. Taken before the monitor. */
+    private final ReentrantLock writing = new ReentrantLock();
+
+    private final GrowingSegments segments;
+    private volatile long durable;
+    private volatile @Nullable StoreFailedException failure;
+
+    /** Written with the monitor, which guards the fields below. */
+    private volatile long appended;
+
+    private @Nullable Batch queued;
+    private boolean scheduled;
+    private boolean closed;
+
+    /**
+     * Opens the store in a folder, which it closes with itself.
+     *
+     * @throws StoreException if it is damaged or cannot be read; the folder stays open
+     */
+    public InlineStore(RemoteFolder folder, FolderStoreSettings form) {
+        this.folder = folder;
+        settings = form.log();
+        secrets = new StoreEncryption(form.keys());
+        snapshots = Snapshots.open(folder, new SnapshotForm(secrets, form.compression()));
+        try {
+            segments = new GrowingSegments(folder, settings, secrets);
+        } catch (IOException e) {
+            throw StoreException.on("Cannot open the log in " + folder, e);
+        }
+        durable = segments.written();
+        appended = durable;
+        FolderStore.check(folder, snapshots.newest(), durable);
+        folder.onFailure(this::fail);
+    }
+
+    @Override
+    public long append(int type, RecordWriter data, Durability durability) {
+        Frame.checkType(type);
+        if (durability != Durability.ASYNC) {
+            checkAvailable();
+        }
+        if (isFull()) {
+            tryCommit();
+        }
+        long position = enqueue(type, data);
+        if (durability != Durability.ASYNC) {
+            awaitDurable(position);
+        }
+        return position;
+    }
+
+    private synchronized boolean isFull() {
+        return queued != null && queued.bytes() >= settings.batchBytes();
+    }
+
+    private synchronized long enqueue(int type, RecordWriter data) {
+        checkNotFailed();
+        if (closed) {
+            throw new StoreException("The log in " + folder + " is closed.", null);
+        }
+        commitLater(settings.delayNanos(Durability.ASYNC));
+        Batch batch = queued;
+        if (batch == null) {
+            batch = new Batch(
+                    segments.salt(), secrets.encrypt(), maxRecordBytes(), 0, ByteBuffer.allocate(BATCH_BYTES));
+            batch.begin(appended + 1);
+        }
+        appended = batch.add(type, data);
+        queued = batch;
+        return appended;
+    }
+
+    private synchronized void commitLater(long nanos) {
+        if (!scheduled && !closed && failure == null) {
+            var unused = SystemTime.INSTANCE.schedule(nanos, this::timerElapsed);
+            scheduled = true;
+        }
+    }
+
+    private synchronized void timerElapsed() {
+        scheduled = false;
+        hasten(appended);
+    }
+
+    @Override
+    public void hasten(long position) {
+        if (durable < position) {
+            BACKGROUND.execute(() -> {
+                if (writing.isLocked()) { // Waiting for it would hold up the commits of other objects.
+                    commitLater(Math.max(settings.delayNanos(Durability.ASYNC), 1_000_000));
+                } else {
+                    tryCommit();
+                }
+            });
+        }
+    }
+
+    /** Returns whether all records so far are durable. The folder reports why not. */
+    private boolean tryCommit() {
+        try {
+            awaitDurable(appended);
+            return true;
+        } catch (StoreException reported) {
+            return false;
+        }
+    }
+
+    @Override
+    public void awaitDurable(long position, Durability durability) {
+        if (position <= durable) {
+            return;
+        }
+        if (position > appended) {
+            throw new IllegalArgumentException(
+                    "position " + position + "; allowed: up to the last that was appended, " + appended);
+        }
+        write(() -> {
+            if (position > durable) {
+                Batch batch = takeQueued();
+                if (batch != null) {
+                    segments.write(batch);
+                }
+                folder.sync();
+                durable = segments.written();
+            }
+        });
+        if (position > durable) {
+            checkNotFailed();
+        }
+    }
+
+    private synchronized @Nullable Batch takeQueued() {
+        Batch batch = queued;
+        queued = null;
+        return batch;
+    }
+
+    /** Does nothing once the store has failed. Throws only for an outage. */
+    private void write(IoThread.Action action) {
+        writing.lock();
+        try {
+            if (failure == null) {
+                action.run();
+            }
+        } catch (RemoteFolder.UnavailableException e) {
+            commitLater(RETRY_NANOS);
+            throw new StoreException(
+                    "The store in " + folder + " is unavailable: " + e.getMessage()
+                            + ". The record is queued, and is written if the store resumes before this process ends.",
+                    e);
+        } catch (IOException | RuntimeException | Error e) {
+            fail(e);
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private void fail(Throwable cause) {
+        failure = new StoreFailedException(
+                "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + ".", cause);
+    }
+
+    private void checkNotFailed() {
+        StoreFailedException why = failure;
+        if (why != null) {
+            throw new StoreFailedException("" + why.getMessage(), why.getCause());
+        }
+    }
+
+    @Override
+    public long durable() {
+        return durable;
+    }
+
+    @Override
+    public long first() {
+        return segments.first();
+    }
+
+    @Override
+    public int maxRecordBytes() {
+        return settings.maxRecordBytes() - secrets.overhead();
+    }
+
+    @Override
+    public void read(long from, RecordReader reader) {
+        segments.read(durable, new Reading(from, reader, secrets));
+    }
+
+    @Override
+    public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
+        checkAvailable();
+        awaitDurable(position);
+        write(segments::beginIfMissing);
+        checkNotFailed();
+        return snapshots.write(position, writer);
+    }
+
+    @Override
+    public List<Snapshot> snapshots() {
+        return snapshots.list();
+    }
+
+    @Override
+    public void readHead(Snapshot snapshot, RecordReader reader) {
+        snapshots.readHead(snapshot, reader);
+    }
+
+    @Override
+    public void readSnapshot(Snapshot snapshot, RecordReader reader) {
+        snapshots.read(snapshot, reader);
+    }
+
+    @Override
+    public void deleteSnapshot(Snapshot snapshot) {
+        snapshots.delete(snapshot);
+    }
+
+    @Override
+    public void prune(long before) {
+        write(() -> segments.prune(before));
+    }
+
+    @Override
+    public Folder files() {
+        return folder;
+    }
+
+    @Override
+    public @Nullable StoreFailedException failure() {
+        return failure;
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return folder.outage();
+    }
+
+    /** Commits the queued records, unless the store has failed. */
+    @Override
+    public void end() {
+        if (failure == null) {
+            awaitDurable(appended);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        if (!tryCommit() && failure == null) {
+            fail(new IOException("it was closed during an outage"));
+        }
+        FolderStore.close(folder);
+    }
+
+    @Override
+    public String toString() {
+        return folder.toString();
+    }
+}
