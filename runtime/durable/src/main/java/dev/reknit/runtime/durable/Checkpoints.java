@@ -6,8 +6,8 @@ import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointWriter;
 import dev.reknit.runtime.durable.lifecycle.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.lifecycle.Handover;
 import dev.reknit.runtime.durable.lifecycle.KeyedObjects;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.event.Event;
@@ -167,7 +167,7 @@ public final class Checkpoints {
         if (replicated != null) {
             return CompletableFuture.runAsync(replicated.store()::save);
         }
-        return durable(object).request(CheckpointReason.ASKED, true);
+        return Handover.whileHere(object, () -> durable(object).request(CheckpointReason.ASKED, true));
     }
 
     /**
@@ -190,11 +190,11 @@ public final class Checkpoints {
      */
     public static int checkpointAll(String store) {
         checkApart();
-        DurableStore known = Durables.of(Environment.current()).known(store);
+        List<DurableObject> known = Durables.of(Environment.current()).aliveIn(store);
         if (known == null) {
             throw new IllegalArgumentException("No store " + store + " is open");
         }
-        return checkpointAll(known.durables());
+        return checkpointAll(known);
     }
 
     /** @hidden Internal; not part of the API. */
@@ -229,12 +229,13 @@ public final class Checkpoints {
      * @param when is asked for each event of the environment, on the thread that it happens on, so it should be quick
      */
     public static void on(Object object, EventTest when) {
-        WeakReference<DurableObject> reference = new WeakReference<>(durable(object));
+        WeakReference<Object> reference = new WeakReference<>(object);
         Environment environment = durable(object).store().environment();
         environment.add(new Listener() {
             @Override
             public void on(Event event) {
-                DurableObject durable = reference.get();
+                Object alive = reference.get();
+                DurableObject durable = alive == null ? null : DurableObject.of(alive); // A reload replaces it.
                 if (durable == null || durable.isGone()) {
                     environment.remove(this);
                 } else if (when.test(event)) {
@@ -292,7 +293,10 @@ public final class Checkpoints {
         }
         DurableObject durable = durable(object);
         checkApart();
-        durable.release(object);
+        boolean unused = Handover.whileHere(object, () -> {
+            durable(object).release(object);
+            return true;
+        });
         Durables.of(durable.store().environment()).letGo(durable.type(), durable.identity());
     }
 

@@ -4,6 +4,7 @@ import dev.reknit.FaultToleranceException;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.Handover;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.StoreException;
@@ -141,15 +142,33 @@ public final class Delivery<T> {
     private void deliverAll() {
         due.set(false);
         try {
-            for (T next = next(); next != null; next = next()) {
-                deliver(next);
-            }
+            while (deliverNext()) {}
         } catch (StoreException unavailable) {
             if (owner.store().store().failure() == null) {
                 pause(FIRST_DELAY_NANOS);
             }
         } catch (FaultToleranceException | IllegalStateException closed) {
             // The next object with this key delivers the rest.
+        }
+    }
+
+    /** Keeps a movable object here meanwhile, or the next process would deliver the same message. */
+    private boolean deliverNext() {
+        Handover handover = owner.origin().handover();
+        if (handover != null) {
+            handover.pin();
+        }
+        try {
+            T next = next();
+            if (next == null || (handover != null && !handover.isHere())) {
+                return false;
+            }
+            deliver(next);
+            return true;
+        } finally {
+            if (handover != null) {
+                handover.unpin();
+            }
         }
     }
 
@@ -162,7 +181,17 @@ public final class Delivery<T> {
     }
 
     /** Outwaits long atomic calls, because a delivery that is not recorded is repeated. */
-    private static void record(Runnable outcome) {
+    private void record(Runnable outcome) {
+        if (owner.origin().handover() != null) {
+            // After a takeover and a reload, another message may be the next one.
+            boolean unused = locked(() -> {
+                if (DurableObject.of(self) == owner) {
+                    outcome.run();
+                }
+                return true;
+            });
+            return;
+        }
         while (true) {
             try {
                 outcome.run();

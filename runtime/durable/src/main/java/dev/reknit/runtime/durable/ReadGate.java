@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.durable.commit.EarlyReads;
+import dev.reknit.runtime.durable.lifecycle.Handover;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>An object that moves between the processes of a shared store is reacquired in the same way, and stays until the
+ * method returns.
+ *
  * <p>Safe for use by several threads.
  *
  * @hidden Linkage for woven code; not part of the API.
@@ -46,7 +50,7 @@ public final class ReadGate {
     private final MethodHandles.Lookup lookup;
     private final Map<String, Reader> readers = new ConcurrentHashMap<>();
 
-    /** Whether any object of the class is replicated. Not volatile: its constructor sets it, and so whoever has the object sees it. */
+    /** Whether any object of the class is replicated or movable. Not volatile: its constructor sets it, and so whoever has the object sees it. */
     private boolean replicated;
 
     /** {@code body} takes the object and an array of arguments. */
@@ -87,6 +91,10 @@ public final class ReadGate {
     }
 
     private static boolean isCalledFromOutside(Object self) {
+        Handover handover = Handover.of(self);
+        if (handover != null) {
+            return !handover.isUsedByThisThread();
+        }
         return ReplicatedObject.of(self) != null
                 && !InstanceLock.of(self).isHeldByCurrentThread()
                 && READ.get() != self;
@@ -104,6 +112,15 @@ public final class ReadGate {
         if (reader == null) {
             reader = find(method);
             readers.put(method, reader);
+        }
+        Handover handover = Handover.of(self);
+        if (handover != null) {
+            handover.acquireAndPin();
+            try {
+                return reader.body.invokeExact(self, arguments);
+            } finally {
+                handover.unpin();
+            }
         }
         Object around = READ.get();
         Scope scope = reader.gate.open(self, null);

@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.Handover;
 import dev.reknit.runtime.durable.restore.LiveRestore;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
@@ -48,17 +49,22 @@ public final class RestorePoints {
 
     /** Writes a checkpoint, as {@link Checkpoints#checkpoint} does. */
     public static RestorePoint create(Object object) {
-        DurableObject durable = durable(object);
-        Checkpoints.checkpoint(object);
-        return point(durable.store().checkpointIndex().of(durable.identity()).get(0));
+        return Handover.whileHere(object, () -> {
+            DurableObject durable = durable(object);
+            Checkpoints.checkpoint(object);
+            return point(
+                    durable.store().checkpointIndex().of(durable.identity()).get(0));
+        });
     }
 
     /** The checkpoints that the store has of an object, newest first. */
     public static List<RestorePoint> of(Object object) {
-        DurableObject durable = durable(object);
-        return durable.store().checkpointIndex().of(durable.identity()).stream()
-                .map(RestorePoints::point)
-                .toList();
+        return Handover.whileHere(object, () -> {
+            DurableObject durable = durable(object);
+            return durable.store().checkpointIndex().of(durable.identity()).stream()
+                    .map(RestorePoints::point)
+                    .toList();
+        });
     }
 
     private static RestorePoint point(StoredCheckpoint checkpoint) {
@@ -71,7 +77,7 @@ public final class RestorePoints {
      * @throws StoreException if that is gone, or a partner cannot go back; nothing has changed. Also if the store ends, as for a journaled call
      */
     public static Restored restore(Object object, RestorePoint point) {
-        return restore(object, new Moment(point.time(), point.position()));
+        return Handover.whileHere(object, () -> restore(object, new Moment(point.time(), point.position())));
     }
 
     /**
@@ -80,7 +86,7 @@ public final class RestorePoints {
      * @throws StoreException as {@link #restore(Object, RestorePoint)}
      */
     public static Restored restore(Object object, Instant time) {
-        return restore(object, new Moment(time, Long.MAX_VALUE));
+        return Handover.whileHere(object, () -> restore(object, new Moment(time, Long.MAX_VALUE)));
     }
 
     private static Restored restore(Object object, Moment moment) {

@@ -120,7 +120,7 @@ public abstract class HeldLocks {
             }
         }
         if (objects.size() > 1) {
-            objects.sort(Comparator.comparingInt(each -> System.identityHashCode(InstanceLock.of(each))));
+            objects.sort(Comparator.comparingInt(each -> InstanceLock.of(each).rank()));
         }
         for (Object each : objects) {
             lock(each, site);

@@ -47,7 +47,32 @@ public final class InstanceLock extends ReentrantLock {
     /** What has it to the end of an atomic unit; null while a call has it for itself. Written with the lock held, read by those who wait. */
     private transient volatile @Nullable HeldLocks holder;
 
+    /** Null unless the object moves between processes. Set before other threads know the object. */
+    private transient @Nullable Residence residence;
+
     private InstanceLock() {}
+
+    /** Returns null unless the object moves between processes. */
+    public @Nullable Residence residence() {
+        return residence;
+    }
+
+    /** Has each call bring the object to this process first. */
+    public void residence(Residence own) {
+        residence = own;
+    }
+
+    /** Returns its place in the order in which atomic calls take their locks. */
+    int rank() {
+        return residence == null ? System.identityHashCode(this) : residence.rank();
+    }
+
+    /** Returns whether the thread that has the lock waits for this one, directly or through others. */
+    public boolean isOwnerWaitingForThisThread() {
+        try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for another process")) {
+            return !waiter.circleOfWaiters().isEmpty();
+        }
+    }
 
     /**
      * From now on, a call that changes the object is taken back, and throws.
@@ -222,8 +247,25 @@ public final class InstanceLock extends ReentrantLock {
         if (listener != null && !isHeldByCurrentThread()) {
             listener.entering(site);
         }
+        if (residence != null && !isHeldByCurrentThread()) {
+            enterMovable(residence, object, site);
+        } else if (!tryLock()) {
+            new LockWait(this, object, site).enter();
+        }
+    }
+
+    private void enterMovable(Residence movable, Object object, Site site) {
+        movable.awaitHandover();
         if (!tryLock()) {
             new LockWait(this, object, site).enter();
+        }
+        if (isHeldByCurrentThread()) {
+            try {
+                movable.acquire();
+            } catch (Throwable failure) {
+                leave(0);
+                throw failure;
+            }
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private final Environment environment;
     private final Map<String, Store> open = new LinkedHashMap<>();
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
+    private final Map<String, OnFailure> sharedOnFailure = new ConcurrentHashMap<>();
     private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
@@ -208,7 +210,19 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public Store add(String name, String own, Store store, @Nullable ClassLoader loader) {
-        OnFailure onFailure = settings(name, providers(loader), loader).choice(ON_FAILURE, OnFailure.FAIL);
+        return add(
+                own,
+                store,
+                sharedOnFailure.computeIfAbsent(
+                        name, any -> settings(name, loader).choice(ON_FAILURE, OnFailure.FAIL)));
+    }
+
+    /**
+     * The same with a given reaction to failure.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Store add(String own, Store store, OnFailure onFailure) {
         NamedStore named = new NamedStore(own, store, onFailure, environment);
         synchronized (this) {
             return add(own, named);
@@ -458,7 +472,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private synchronized List<Runnable> tasks(List<Runnable> asked) {
-        return open.isEmpty() ? List.of() : List.copyOf(asked);
+        return open.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty) ? List.of() : List.copyOf(asked);
     }
 
     private synchronized Map<String, Store> taken() {
@@ -472,6 +486,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         List<SharedStore> all =
                 shared.values().stream().flatMap(Optional::stream).toList();
         shared.clear();
+        sharedOnFailure.clear();
         return all;
     }
 

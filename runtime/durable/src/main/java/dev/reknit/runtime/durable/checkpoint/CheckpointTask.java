@@ -90,7 +90,8 @@ public final class CheckpointTask {
      */
     public void run() {
         if (durable.state() != DurableObject.State.READY) {
-            throw notReady();
+            checkHandedOver();
+            return;
         }
         if (!needed
                 && durable.measures().changes() == 0
@@ -104,7 +105,8 @@ public final class CheckpointTask {
         }
         if (durable.state() != DurableObject.State.READY) { // The call that was waited for may have closed it.
             durable.lock().unlock();
-            throw notReady();
+            checkHandedOver();
+            return;
         }
         try {
             if (take()) {
@@ -166,8 +168,13 @@ public final class CheckpointTask {
         throw failure;
     }
 
-    private IllegalStateException notReady() {
-        return new IllegalStateException("No checkpoint of " + durable + " is written: " + durable.ending());
+    /** Throws for an object that is not ready, unless a handover has saved it since the request. */
+    private void checkHandedOver() {
+        if (!durable.origin().comesBack()
+                || durable.state() != DurableObject.State.CLOSED
+                || store.store().failure() != null) {
+            throw new IllegalStateException("No checkpoint of " + durable + " is written: " + durable.ending());
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class CheckpointWriter {
     private static final long LOOK_MILLIS = 250;
 
-    private final ThreadPoolExecutor executor;
+    private final Executor executor;
     private volatile @Nullable Thread thread;
     private volatile @Nullable Writing writing;
 
@@ -27,7 +28,12 @@ public final class CheckpointWriter {
     private record Writing(DurableObject of, CompletableFuture<@Nullable Void> end) {}
 
     public CheckpointWriter(String store) {
-        executor = IoThread.pool("reknit-checkpoints " + store, 1);
+        this(IoThread.pool("reknit-checkpoints " + store, 1));
+    }
+
+    /** Creates a writer on an executor that runs one task at a time. */
+    public CheckpointWriter(Executor serial) {
+        executor = serial;
     }
 
     /** Has a task done, after those before it. */
@@ -37,6 +43,7 @@ public final class CheckpointWriter {
             executor.execute(() -> {
                 thread = Thread.currentThread();
                 done.run();
+                thread = null;
             });
         } catch (RejectedExecutionException closed) {
             done.run(); // It finds that the object's store is closed, and says so.
@@ -110,7 +117,9 @@ public final class CheckpointWriter {
 
     /** Takes no more tasks. */
     public void shutdown() {
-        executor.shutdown();
+        if (executor instanceof ThreadPoolExecutor own) {
+            own.shutdown();
+        }
     }
 
     private final class Submitted extends CompletableFuture<@Nullable Void> {

@@ -7,6 +7,9 @@ package dev.reknit.runtime.durable.checkpoint;
 public final class LogVolume {
     private static final long LIMIT = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
+    /** Each process that acquires an object of a shared store reads its whole log. */
+    private static final long SHARED_LIMIT = 8 << 10;
+
     /** The memory that recovery needs for a record besides its changes. */
     private static final int RECORD_OVERHEAD = 64;
 
@@ -41,7 +44,7 @@ public final class LogVolume {
     }
 
     /** Returns whether a checkpoint is due, so that recovery fits into the heap. */
-    boolean needsCheckpoint() {
-        return bytes + records * RECORD_OVERHEAD > Math.max(LIMIT, stateBytes);
+    boolean needsCheckpoint(boolean isShared) {
+        return bytes + records * RECORD_OVERHEAD > Math.max(isShared ? SHARED_LIMIT : LIMIT, stateBytes);
     }
 }

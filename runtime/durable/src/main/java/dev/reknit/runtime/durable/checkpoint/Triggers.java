@@ -41,7 +41,7 @@ public final class Triggers {
     public void changed() {
         if (durable.effects() != null
                 && !requested.get()
-                && durable.unsaved().volume().needsCheckpoint()) {
+                && durable.unsaved().volume().needsCheckpoint(durable.store().isOfOneObject())) {
             fire(CheckpointReason.LOG_SIZE);
         }
         int every = durable.type().every();

@@ -17,12 +17,14 @@ final class Activation {
 
     private final Identity identity;
     private final boolean replacesProvisional;
+    private final boolean movable;
     private final Thread thread = Thread.currentThread();
     private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable Object winner;
 
     /** Creates one for the calling thread. {@link ObjectOrigin} explains provisional objects. */
-    Activation(Identity identity, boolean replacesProvisional) {
+    Activation(Identity identity, boolean replacesProvisional, boolean movable) {
+        this.movable = movable;
         this.identity = identity;
         this.replacesProvisional = replacesProvisional;
     }
@@ -31,6 +33,12 @@ final class Activation {
     static @Nullable Activation of(Identity identity) {
         Activation current = CURRENT.get();
         return current != null && current.identity.equals(identity) ? current : null;
+    }
+
+    /** Returns whether the object that this thread constructs gets a {@link Handover} in a shared store. */
+    static boolean isMovable(Identity identity) {
+        Activation current = of(identity);
+        return current != null && current.movable;
     }
 
     boolean replacesProvisional() {

@@ -235,6 +235,7 @@ public final class DurableObject implements JournalOwner {
                 redo.supersedeCommands();
             }
             moveTo(State.READY);
+            store.recovered(this);
             if (state == State.READY) {
                 journal.open();
             }

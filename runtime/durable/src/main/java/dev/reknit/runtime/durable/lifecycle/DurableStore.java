@@ -70,8 +70,11 @@ public final class DurableStore implements Viewed {
     private final CheckpointWriter writer;
     private final AtomicInteger users = new AtomicInteger();
     private final AtomicBoolean toldOfEnd = new AtomicBoolean();
-    private final Set<Object> subjects = ConcurrentHashMap.newKeySet();
-    private final Map<Class<?>, String> reflected = new ConcurrentHashMap<>();
+    private final Set<Object> subjects;
+    private final Map<Class<?>, String> reflected;
+
+    /** Null unless this is the store of one object of a shared store. */
+    private final @Nullable SharedObjects shared;
 
     /** How long it took to look who is in it. */
     private long tookNanos;
@@ -80,28 +83,34 @@ public final class DurableStore implements Viewed {
     /** A store that is opened while the JVM exits has no hook that would save its objects later. */
     private volatile boolean ending = ExitHook.isExiting();
 
-    private volatile boolean ofOneObject;
     private volatile boolean closed;
 
-    private DurableStore(String name, Store store, Environment environment) {
+    private DurableStore(String name, Store store, Environment environment, @Nullable SharedObjects shared) {
+        this.shared = shared;
+        this.subjects = shared != null ? shared.subjects() : ConcurrentHashMap.newKeySet();
+        this.reflected = shared != null ? shared.reflected() : new ConcurrentHashMap<>();
         this.name = name;
         this.store = store;
         this.environment = environment;
         this.units = new SharedUnits(name, store, index);
         this.failureHistory = new FailureHistory(environment.clock());
         this.lifetimes = new LoggedLifetimes(store, environment);
-        this.meters = new StoreMeters(
-                environment.metrics(),
-                name,
-                () -> !closed && !store.isStandby() && store.failure() != null ? 1 : 0,
-                () -> !closed && store.outage() != null ? 1 : 0,
-                () -> closed ? 0 : durables().size(),
-                () -> closed
-                        ? 0
-                        : durables().stream()
-                                .mapToLong(each -> each.measures().changes())
-                                .sum());
-        this.writer = new CheckpointWriter(name);
+        this.meters = shared != null
+                ? shared.meters()
+                : new StoreMeters(
+                        environment.metrics(),
+                        name,
+                        () -> !closed && !store.isStandby() && store.failure() != null ? 1 : 0,
+                        () -> !closed && store.outage() != null ? 1 : 0,
+                        () -> closed ? 0 : durables().size(),
+                        () -> closed
+                                ? 0
+                                : durables().stream()
+                                        .mapToLong(each -> each.measures().changes())
+                                        .sum());
+        this.writer = shared != null
+                ? new CheckpointWriter(new SerialExecutor(SharedObjects.CHECKPOINTS))
+                : new CheckpointWriter(name);
     }
 
     /**
@@ -110,9 +119,14 @@ public final class DurableStore implements Viewed {
      * @throws StoreException if it cannot be read
      */
     public static DurableStore open(String name, Store store, Environment environment) {
-        DurableStore opened = new DurableStore(name, store, environment);
-        opened.look();
+        DurableStore opened = open(name, store, environment, null);
         environment.states().replaceNamed(name, DurableStore.class, opened);
+        return opened;
+    }
+
+    static DurableStore open(String name, Store store, Environment environment, @Nullable SharedObjects shared) {
+        DurableStore opened = new DurableStore(name, store, environment, shared);
+        opened.look();
         return opened;
     }
 
@@ -167,7 +181,9 @@ public final class DurableStore implements Viewed {
         MissingCheckpoint.in(directory, checkpointIndex, damaged).forEach(this::tell);
         if (!store.isStandby()) {
             directory.complete(store, checkpointIndex);
-            failureHistory.begin(store);
+            if (shared == null) { // Loading and releasing an object write nothing.
+                failureHistory.begin(store);
+            }
             finish(deletion);
         }
         tookNanos = environment.clock().nanoTime() - start;
@@ -361,7 +377,7 @@ public final class DurableStore implements Viewed {
     }
 
     private void endRun(Durability durability) {
-        if (store.failure() == null) {
+        if (shared == null && store.failure() == null) {
             lifetimes.end();
             failureHistory.end(store, durability);
         }
@@ -423,6 +439,10 @@ public final class DurableStore implements Viewed {
         users.decrementAndGet();
     }
 
+    boolean isEntered() {
+        return users.get() > 0;
+    }
+
     /** Whether nobody refers to an object of it, or is about to have one. */
     boolean isUnused() {
         return users.get() == 0 && durables().stream().allMatch(DurableObject::isGone);
@@ -469,14 +489,20 @@ public final class DurableStore implements Viewed {
         return checkpointIndex;
     }
 
-    /** Says whether it has one object only, since several processes share the place where it is. */
-    void isOfOneObject(boolean is) {
-        ofOneObject = is;
+    @Nullable
+    SharedObjects shared() {
+        return shared;
+    }
+
+    void recovered(DurableObject durable) {
+        if (shared != null) {
+            shared.recovered(durable);
+        }
     }
 
     /** Whether it has one object only, which another process may take over. */
     public boolean isOfOneObject() {
-        return ofOneObject;
+        return shared != null;
     }
 
     /** The atomic units that other stores take part in. */

@@ -27,6 +27,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The durable objects of an environment, by their stores. Safe for use by several threads. */
@@ -35,9 +36,7 @@ public final class Durables {
     private final ReplayHazards hazards;
     private final Map<String, DurableStore> stores = new HashMap<>();
 
-    /** Those of shared stores, of which each has a store of its own. */
-    private final SharedObjects shared = new SharedObjects();
-
+    private final Map<String, SharedObjects> shared = new ConcurrentHashMap<>();
     private final Map<Class<?>, KeyedObjects> keyed = new ConcurrentHashMap<>();
     private final Map<String, ObjectCache> caches = new ConcurrentHashMap<>();
     private boolean closesWithStores;
@@ -134,15 +133,21 @@ public final class Durables {
      */
     private @Nullable Identity begin(
             Object self, DurableClass type, Identity identity, boolean made, @Nullable ReplicaSet replicas) {
-        DurableStore store = enter(type, identity);
+        SharedObjects all = shared(type);
+        if (all == null) {
+            return begin(
+                    self,
+                    type,
+                    identity,
+                    made,
+                    replicas,
+                    store(type.store(), type.type().getClassLoader()));
+        }
+        DurableStore store = all.enter(type, identity, replicas == null && Activation.isMovable(identity));
         try {
             return begin(self, type, identity, made, replicas, store);
         } finally {
-            store.leave();
-            if (store.isOfOneObject()) {
-                letGo(type, identity); // Unless it is alive now.
-                SharedObjects.whenGone(self, () -> letGo(type, identity));
-            }
+            all.leave(store, identity);
         }
     }
 
@@ -156,9 +161,13 @@ public final class Durables {
         DurableObject durable = new DurableObject(self, type, identity, store, made);
         durable.lock().lock(); // First, so that a thread which finds the claim can wait for the recovery.
         try {
-            Identity other = store.claims().claim(durable);
+            SharedObjects all = store.shared();
+            Identity other = all == null || all.admits(durable) ? store.claims().claim(durable) : identity;
             if (other != null) {
                 return other;
+            }
+            if (all != null) {
+                all.constructed(durable, self, replicas == null && Activation.isMovable(identity));
             }
             store.writer().awaitClosedObjects();
             durable.listen(store.resolver().begin(identity, type.formerNames()));
@@ -171,6 +180,7 @@ public final class Durables {
             } else {
                 durable.waitForRecovery();
             }
+            durable.origin().constructorReturned();
             return null;
         } catch (Throwable failure) {
             store.claims().leave(durable);
@@ -180,22 +190,17 @@ public final class Durables {
         }
     }
 
-    /** The store of an object, which stays open until it is left: that of its class, or where several processes share that, one of its own. */
-    private DurableStore enter(DurableClass type, Identity identity) {
-        SharedStore all = shared(type);
-        if (all == null) {
-            return store(type.store(), type.type().getClassLoader()).enter();
-        }
-        String own = SharedObjects.store(type.store(), identity);
-        synchronized (shared.lock(own)) {
-            DurableStore known = known(own);
-            return (known != null ? known : open(all, type, identity, own)).enter();
-        }
-    }
-
     /** Null if the store of a class belongs to one process. */
-    private @Nullable SharedStore shared(DurableClass type) {
-        return allStores().shared(type.store(), type.type().getClassLoader());
+    @Nullable
+    SharedObjects shared(DurableClass type) {
+        SharedStore store = allStores().shared(type.store(), type.type().getClassLoader());
+        return store == null
+                ? null
+                : shared.compute(
+                        type.store(),
+                        (name, known) -> known != null && known.isOf(store)
+                                ? known
+                                : new SharedObjects(this, name, store, environment));
     }
 
     /** Gives an object the state that it has in a store which is not its own any more, if there is any. */
@@ -220,39 +225,24 @@ public final class Durables {
         return allStores().replicated(type.store(), type.type().getClassLoader());
     }
 
-    private DurableStore open(SharedStore all, DurableClass type, Identity identity, String own) {
-        ClassLoader loader = type.type().getClassLoader();
-        Store store = all.open(SharedObjects.member(identity), type.formerNames());
-        DurableStore opened = null;
-        try {
-            opened = DurableStore.open(own, Stores.of(environment).add(type.store(), own, store, loader), environment);
-            opened.isOfOneObject(true);
-            opened.units().settle(other -> store(other, loader));
-            synchronized (this) {
-                stores.put(own, opened);
-            }
-            return opened;
-        } finally {
-            if (opened == null) {
-                Stores.of(environment).close(own);
-                store.close();
-            }
+    /** If several processes share the store of an object, and nobody uses the object here, the next one may have it. */
+    public void letGo(DurableClass type, Identity identity) {
+        SharedObjects all = shared.get(type.store());
+        if (all != null) {
+            all.releaseIfUnused(identity);
         }
     }
 
-    /** If several processes share the store of an object, and nobody uses the object here, the next one may have it. */
-    public void letGo(DurableClass type, Identity identity) {
-        String own = SharedObjects.store(type.store(), identity);
-        synchronized (shared.lock(own)) {
-            DurableStore store = known(own);
-            if (store != null && store.isUnused()) {
-                synchronized (this) {
-                    stores.remove(own);
-                }
-                store.close();
-                Stores.of(environment).close(own);
-            }
+    /** Returns the live objects of a store; null if it is not open. */
+    public @Nullable List<DurableObject> aliveIn(String name) {
+        DurableStore known = known(name);
+        if (known != null) {
+            return known.durables();
         }
+        SharedObjects all = shared.get(name);
+        return all == null || all.isClosed()
+                ? null
+                : all.stores().flatMap(each -> each.durables().stream()).toList();
     }
 
     /** A store that durable objects use; null if none does. */
@@ -278,7 +268,7 @@ public final class Durables {
         return all;
     }
 
-    private synchronized DurableStore store(String name, @Nullable ClassLoader loader) {
+    synchronized DurableStore store(String name, @Nullable ClassLoader loader) {
         Store store = allStores().named(name, loader);
         DurableStore known = stores.get(name);
         if (known == null || known.store() != store) {
@@ -306,6 +296,9 @@ public final class Durables {
 
     /** The keys of the objects of a class that its store has something of. */
     public SortedSet<String> keys(DurableClass type) {
+        if (shared(type) != null) {
+            return new TreeSet<>(keys(type, null, Integer.MAX_VALUE));
+        }
         Set<String> names = new HashSet<>(type.formerNames());
         names.add(type.name());
         SortedSet<String> keys = new TreeSet<>();
@@ -319,6 +312,10 @@ public final class Durables {
 
     /** Returns the first keys after one, or from the beginning for null. */
     public List<String> keys(DurableClass type, @Nullable String after, int limit) {
+        SharedObjects all = shared(type);
+        if (all != null) {
+            return all.keys(type, after, limit);
+        }
         return keys(type).stream()
                 .filter(each -> after == null || each.compareTo(after) > 0)
                 .limit(limit)
@@ -327,12 +324,16 @@ public final class Durables {
 
     /** Returns whether the store has a state of an object. */
     boolean exists(DurableClass type, Identity identity) {
+        SharedObjects all = shared(type);
+        if (all != null) {
+            return all.exists(type, identity);
+        }
         return keys(type).contains(identity.key());
     }
 
     /** Removes an object; returns whether there was one. */
     public boolean remove(DurableClass type, Identity identity) {
-        boolean existed = find(type.store(), identity) != null || exists(type, identity);
+        boolean existed = (shared(type) == null && find(type.store(), identity) != null) || exists(type, identity);
         delete(type, Collections.singletonList(identity.key()));
         return existed;
     }
@@ -355,10 +356,7 @@ public final class Durables {
             replicated.objects().forEach(each -> all.add(new Identity(each.name(), each.key())));
             return all;
         }
-        SharedStore all = shared(type);
-        return all == null
-                ? store(type.store(), type.type().getClassLoader()).identities()
-                : SharedObjects.identities(all);
+        return store(type.store(), type.type().getClassLoader()).identities();
     }
 
     /**
@@ -378,34 +376,23 @@ public final class Durables {
             identities.add(own);
             type.formerNames().forEach(each -> identities.add(own.named(each)));
         }
-        SharedStore all = shared(type);
+        SharedObjects all = shared(type);
         if (all == null) {
             store(type.store(), type.type().getClassLoader()).delete(identities);
         } else {
-            identities.forEach(each -> delete(all, type, each));
+            identities.forEach(all::delete);
         }
-    }
-
-    private void delete(SharedStore all, DurableClass type, Identity identity) {
-        DurableStore store = known(SharedObjects.store(type.store(), identity));
-        if (store != null) {
-            for (DurableObject each : store.durables()) {
-                each.delete();
-                store.claims().leave(each);
-            }
-        }
-        letGo(type, identity);
-        all.delete(SharedObjects.member(identity));
     }
 
     /** The one that is alive; null if there is none. */
     @Nullable
     DurableObject find(String store, Identity identity) {
-        DurableStore known;
-        synchronized (this) {
-            known = stores.getOrDefault(store, stores.get(SharedObjects.store(store, identity)));
+        DurableStore known = known(store);
+        if (known != null) {
+            return known.claims().alive(identity);
         }
-        return known == null ? null : known.claims().alive(identity);
+        SharedObjects all = shared.get(store);
+        return all == null || all.isClosed() ? null : all.find(identity);
     }
 
     /** Those that are alive. */
@@ -418,10 +405,12 @@ public final class Durables {
     }
 
     private synchronized List<DurableStore> stores() {
-        return new ArrayList<>(stores.values());
+        return Stream.concat(stores.values().stream(), shared.values().stream().flatMap(SharedObjects::stores))
+                .toList();
     }
 
     private void close() {
+        shared.values().forEach(SharedObjects::close);
         List<DurableStore> closing;
         synchronized (this) {
             closing = new ArrayList<>(stores.values());

@@ -30,6 +30,7 @@ public final class FailureHistory implements RecordReader {
 
     FailureHistory(Clock clock) {
         this.clock = clock;
+        this.startNanos = clock.nanoTime();
     }
 
     @Override

@@ -39,6 +39,7 @@ public final class KeyedObjects {
     /** Sets the factory for callers that pass none. */
     public void register(Function<Object, ?> factory) {
         registered = factory;
+        deliverShared(factory);
     }
 
     /** Returns the object with a key; null if there is none, unless it {@code creates} one. */
@@ -53,7 +54,7 @@ public final class KeyedObjects {
                 cache.remove(entry);
             }
             Identity identity = identity(key);
-            Activation own = new Activation(identity, factory != null || registered != null);
+            Activation own = new Activation(identity, factory != null || registered != null, true);
             Activation other = loading.putIfAbsent(identity, own);
             if (other == null) {
                 try {
@@ -108,12 +109,14 @@ public final class KeyedObjects {
             Object key,
             @Nullable Function<Object, ?> factory,
             boolean creates) {
-        DurableObject alive = durables.find(type.store(), identity);
+        deliverShared(factory);
+        DurableObject alive = reacquired(identity);
         if (alive == null && !creates && !durables.exists(type, identity)) {
             return null;
         }
         Object object = alive == null
-                        || alive.state() == DurableObject.State.CLOSED
+                        || (alive.state() == DurableObject.State.CLOSED
+                                && !alive.origin().comesBack())
                         || (alive.origin().isProvisional() && activation.replacesProvisional())
                 ? null
                 : alive.front();
@@ -123,6 +126,22 @@ public final class KeyedObjects {
         adopt(object, identity);
         cache.add(new ObjectCache.Entry(cached, key, object));
         return object;
+    }
+
+    /** Returns the live object, after fetching it from another process. That shows whether it was removed there. */
+    private @Nullable DurableObject reacquired(Identity identity) {
+        DurableObject alive = durables.find(type.store(), identity);
+        Handover handover = alive == null ? null : alive.origin().handover();
+        return handover == null
+                ? alive
+                : Handover.whileHere(handover.self(), () -> durables.find(type.store(), identity));
+    }
+
+    private void deliverShared(@Nullable Function<Object, ?> factory) {
+        SharedObjects shared = type.outboxes().isEmpty() ? null : durables.shared(type);
+        if (shared != null) {
+            shared.deliverPassive(type, key -> get(typed(key), registered != null ? null : factory, false));
+        }
     }
 
     private void adopt(Object object, Identity identity) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who has constructed a durable object. One that a container or a recovery has constructed is provisional: it passes its
@@ -43,6 +44,39 @@ public final class ObjectOrigin {
 
     void obtainedByKey() {
         byKey = true;
+        factoryReturned();
+    }
+
+    /** Returns null unless the object moves between the processes of a shared store. */
+    public @Nullable Handover handover() {
+        return durable.lock().residence() instanceof Handover own ? own : null;
+    }
+
+    /** Returns whether a closed object was only handed over, so that its next call reloads it. */
+    public boolean comesBack() {
+        Handover handover = handover();
+        return handover != null && !handover.hasEnded();
+    }
+
+    /** Continues the origin of the same Java object before it was handed over. */
+    void succeed(ObjectOrigin earlier) {
+        byKey = earlier.byKey;
+        forAnother = earlier.forAnother && !earlier.durable.isUsed();
+        referring.addAll(List.copyOf(earlier.referring));
+    }
+
+    void constructorReturned() {
+        Handover handover = handover();
+        if (handover != null) {
+            handover.constructed().constructorReturned();
+        }
+    }
+
+    private void factoryReturned() {
+        Handover handover = handover();
+        if (handover != null) {
+            handover.constructed().factoryReturned();
+        }
     }
 
     /** Returns whether {@code Checkpoints.get} has returned the object, so that the runtime manages its lifetime. */
@@ -76,6 +110,7 @@ public final class ObjectOrigin {
 
     void madeForAnother() {
         forAnother = true;
+        factoryReturned();
     }
 
     /** Notes that the object got a state which an earlier release saved with another object. */

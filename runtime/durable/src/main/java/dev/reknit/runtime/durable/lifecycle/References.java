@@ -34,7 +34,8 @@ final class References implements StateOwners {
         DurableObject there = durables.find(said.store(), identity);
         Object object = there == null ? null : there.front();
         if (object == null) {
-            object = NestedRecoveries.within(() -> new Activation(identity, false).run(() -> make(type, identity)));
+            object = NestedRecoveries.within(() ->
+                    new Activation(identity, false, from.origin().handover() != null).run(() -> make(type, identity)));
             there = DurableObject.of(object);
         }
         if (there == null || !there.identity().equals(identity)) {

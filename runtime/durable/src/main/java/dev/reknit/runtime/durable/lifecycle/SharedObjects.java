@@ -1,44 +1,385 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.OnFailure;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.SharedStore.Member;
+import dev.reknit.runtime.store.SharedStore.Ownership;
+import dev.reknit.runtime.store.SharedStore.Request;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.view.StoreView;
+import dev.reknit.runtime.view.Viewed;
 import java.lang.ref.Cleaner;
-import java.util.HashSet;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** How the objects of shared stores are told apart: each has a store of its own, as long as it is alive here. */
-public final class SharedObjects {
-    private static final int LOCKS = 256;
+/**
+ * The objects that this process has of one shared store. Each has a {@link DurableStore} of its own, from its acquisition
+ * until it is released, handed over or collected. They share threads, meters and one view. Thread-safe.
+ */
+public final class SharedObjects implements Viewed {
+    private static final int THREADS = 16;
     private static final Cleaner COLLECTED = Cleaner.create(task -> IoThread.create("reknit-shared-objects", task));
 
-    /** More objects than there are locks share them, so one may wait for the store of another. */
-    private final Object[] locks = Stream.generate(Object::new).limit(LOCKS).toArray();
+    static final Executor CHECKPOINTS = IoThread.pool("reknit-checkpoints", THREADS);
 
-    /** What to lock while the store of an object is opened or closed. */
-    Object lock(String store) {
-        return locks[Math.floorMod(store.hashCode(), LOCKS)];
+    /** Handovers wait for checkpoints, and must not queue behind the releases after a garbage collection. */
+    static final Executor HANDOVERS = IoThread.pool("reknit-handovers", THREADS);
+
+    private static final Executor RELEASES = IoThread.pool("reknit-releases", THREADS / 2);
+
+    private final Durables durables;
+    private final String name;
+    private final SharedStore store;
+    private final Environment environment;
+    private final StoreMeters meters;
+    private final Set<Object> subjects = ConcurrentHashMap.newKeySet();
+    private final Map<Class<?>, String> reflected = new ConcurrentHashMap<>();
+    private final Map<Identity, Held> held = new ConcurrentHashMap<>();
+    private final HandoverDeadlocks deadlocks = new HandoverDeadlocks();
+    private final Map<Class<?>, OutboxSweep> sweeps = new ConcurrentHashMap<>();
+
+    /** Held while an object is acquired or released, and taken after the object's own lock. */
+    private final Cache<Identity, ReentrantLock> locks =
+            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+
+    /** Includes the objects that are away, for as long as the application refers to them. */
+    private final Cache<Identity, Handover> movable =
+            Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
+
+    private volatile boolean closed;
+
+    /** An acquired object. It must not keep that reachable. */
+    private static final class Held {
+        final DurableStore store;
+        final Ownership ownership;
+        final DurableClass type;
+        volatile @Nullable WeakReference<Object> recovered;
+
+        Held(DurableStore store, Ownership ownership, DurableClass type) {
+            this.store = store;
+            this.ownership = ownership;
+            this.type = type;
+        }
+
+        /** An object with messages is not collected. */
+        boolean isDrained() {
+            WeakReference<Object> reference = recovered;
+            Object self = reference == null ? null : reference.get();
+            return reference != null
+                    && store.index().units().inDoubt().isEmpty()
+                    && (self == null || !OutboxSweep.hasMessages(type, self));
+        }
     }
 
-    /** Has something done when nobody refers to an object any more, whom it must not refer to. */
-    static void whenGone(Object object, Runnable task) {
-        var unused = COLLECTED.register(object, task);
-    }
-
-    /** The name of an object's own store. */
-    static String store(String shared, Identity identity) {
-        return shared + "/" + identity;
+    SharedObjects(Durables durables, String name, SharedStore store, Environment environment) {
+        this.durables = durables;
+        this.name = name;
+        this.store = store;
+        this.environment = environment;
+        this.meters = new StoreMeters(
+                environment.metrics(),
+                name,
+                () -> Math.min(1, sum(each -> each.isEnded() ? 1 : 0)),
+                () -> Math.min(1, sum(each -> each.getOutage() != null ? 1 : 0)),
+                held::size,
+                () -> sum(StoreBean::getUnsaved));
+        environment.states().replaceNamed(name, SharedObjects.class, this);
     }
 
     public static Member member(Identity identity) {
         return new Member(identity.name(), identity.key());
     }
 
-    static Set<Identity> identities(SharedStore store) {
-        Set<Identity> identities = new HashSet<>();
-        store.objects().forEach(each -> identities.add(new Identity(each.name(), each.key())));
-        return identities;
+    /** Returns an object's store, after acquiring it if necessary. It stays open until {@link #leave}. */
+    DurableStore enter(DurableClass type, Identity identity, boolean isMovable) {
+        return locked(identity, () -> {
+            Held known = held.get(identity);
+            return (known != null ? known : acquire(type, identity, isMovable)).store.enter();
+        });
+    }
+
+    private Held acquire(DurableClass type, Identity identity, boolean isMovable) {
+        checkOpen(identity);
+        Runnable detector = deadlocks.detector(identity);
+        Ownership ownership = store.acquire(
+                member(identity),
+                new Request(type.formerNames(), isMovable, !type.outboxes().isEmpty(), () -> wanted(identity), () -> {
+                    checkOpen(identity);
+                    detector.run();
+                }));
+        String own = name + "/" + identity;
+        ClassLoader loader = type.type().getClassLoader();
+        Stores stores = Stores.of(environment);
+        try {
+            // Changes that continued in memory would be lost by the next reload.
+            Store named = isMovable
+                    ? stores.add(own, ownership.store(), OnFailure.FAIL)
+                    : stores.add(name, own, ownership.store(), loader);
+            Held acquired = new Held(DurableStore.open(own, named, environment, this), ownership, type);
+            acquired.store.units().settle(other -> durables.store(other, loader));
+            held.put(identity, acquired);
+            checkOpen(identity);
+            return acquired;
+        } catch (Throwable failure) {
+            held.remove(identity);
+            stores.close(own);
+            ownership.store().close();
+            throw failure;
+        }
+    }
+
+    private void checkOpen(Identity identity) {
+        if (closed) {
+            throw new IllegalStateException(
+                    identity + " cannot be loaded: store " + name + " was closed. Get the object again");
+        }
+    }
+
+    /** Undoes {@link #enter}, and releases the object unless it is alive now. */
+    void leave(DurableStore entered, Identity identity) {
+        entered.leave();
+        releaseIfUnused(identity);
+    }
+
+    /** Returns whether a new object may claim its identity, which an object keeps while it is away. */
+    boolean admits(DurableObject durable) {
+        Handover other = handover(durable.identity());
+        if (other == null || !other.isAway()) {
+            return true;
+        }
+        Activation activation = Activation.of(durable.identity());
+        if ((activation == null || activation.replacesProvisional()) && other.givesWay(durable)) {
+            return true;
+        }
+        if (activation != null) {
+            activation.lostTo(other.self());
+        }
+        return false;
+    }
+
+    /** Registers a new object that has claimed its identity, before it is recovered. */
+    void constructed(DurableObject durable, Object self, boolean isMovable) {
+        Identity identity = durable.identity();
+        if (isMovable) {
+            movable.put(identity, new Handover(this, durable, self));
+        }
+        var unused = COLLECTED.register(self, () -> releaseLater(identity));
+    }
+
+    void recovered(DurableObject durable) {
+        Held known = held.get(durable.identity());
+        if (known != null && durable.replicas() == null) {
+            known.recovered = new WeakReference<>(durable.object());
+            known.ownership.recovered();
+        }
+    }
+
+    Ownership ownership(Identity entered) {
+        return Objects.requireNonNull(held.get(entered)).ownership;
+    }
+
+    private void wanted(Identity identity) {
+        Handover handover = handover(identity);
+        if (handover != null) {
+            handover.wanted();
+        } else {
+            releaseLater(identity);
+        }
+    }
+
+    private void releaseLater(Identity identity) {
+        if (isUnused(identity)) {
+            RELEASES.execute(() -> releaseIfUnused(identity));
+        }
+    }
+
+    private boolean isUnused(Identity identity) {
+        Held known = held.get(identity);
+        return known != null && known.store.isUnused();
+    }
+
+    void releaseIfUnused(Identity identity) {
+        if (isUnused(identity)) {
+            locked(identity, () -> isUnused(identity) && release(identity));
+        }
+    }
+
+    private boolean release(Identity identity) {
+        Held known = held.remove(identity);
+        if (known != null) {
+            try (Environment.Binding here = environment.bind()) {
+                known.store.close();
+                if (known.isDrained()) {
+                    known.ownership.drained();
+                }
+                Stores.of(environment).close(known.store.toString());
+            }
+        }
+        return known != null;
+    }
+
+    /** Closes the object here, has another holder hand it over, and deletes its rows. */
+    void delete(Identity identity) {
+        do {
+            Handover handover = handover(identity);
+            if (handover != null) {
+                handover.end(Handover.removed(identity));
+            }
+            Held known = held.get(identity);
+            for (DurableObject each : known == null ? List.<DurableObject>of() : known.store.durables()) {
+                each.delete();
+                each.store().claims().leave(each);
+            }
+        } while (!locked(identity, () -> deleteIfUnused(identity)));
+    }
+
+    private boolean deleteIfUnused(Identity identity) {
+        releaseIfUnused(identity);
+        if (held.containsKey(identity)) {
+            return false; // Another thread is constructing it.
+        }
+        store.delete(member(identity));
+        return true;
+    }
+
+    private <T> T locked(Identity identity, Supplier<T> task) {
+        ReentrantLock lock = locks.get(identity, any -> new ReentrantLock());
+        lock.lock();
+        try {
+            return task.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private @Nullable Handover handover(Identity identity) {
+        Handover handover = movable.getIfPresent(identity);
+        return handover == null || handover.hasEnded() ? null : handover;
+    }
+
+    /** Returns the live object with an identity, which may be away; null if there is none. */
+    @Nullable
+    DurableObject find(Identity identity) {
+        Held known = held.get(identity);
+        DurableObject alive = known == null ? null : known.store.claims().alive(identity);
+        Handover handover = alive == null ? handover(identity) : null;
+        return handover == null ? alive : handover.durable();
+    }
+
+    boolean exists(DurableClass type, Identity identity) {
+        return names(type).anyMatch(each -> store.contains(member(identity.named(each))));
+    }
+
+    List<String> keys(DurableClass type, @Nullable String after, int limit) {
+        return page(type, each -> store.keys(each, after, limit), limit);
+    }
+
+    List<String> undelivered(DurableClass type, @Nullable String after, int limit) {
+        return page(type, each -> store.undelivered(each, after, limit), limit);
+    }
+
+    private static List<String> page(DurableClass type, Function<String, List<String>> byName, int limit) {
+        return names(type)
+                .map(byName)
+                .flatMap(List::stream)
+                .sorted()
+                .distinct()
+                .limit(limit)
+                .toList();
+    }
+
+    private static Stream<String> names(DurableClass type) {
+        return Stream.concat(Stream.of(type.name()), type.formerNames().stream());
+    }
+
+    /** Delivers the messages of a class's passive objects from now on, which a function loads by their keys. */
+    void deliverPassive(DurableClass type, Function<String, @Nullable Object> load) {
+        sweeps.computeIfAbsent(type.type(), any -> new OutboxSweep(this, type, load).start());
+    }
+
+    @Override
+    public List<StoreView> views(String called, Clock clock) {
+        return List.of(new StoreView(
+                name,
+                store.toString(),
+                sum(each -> each.isEnded() ? 1 : 0) > 0,
+                held.keySet().stream().map(Identity::toString).sorted().toList(),
+                sum(StoreBean::getUnsaved),
+                sum(StoreBean::getCheckpoints),
+                sum(StoreBean::getFailedCheckpoints),
+                stores().map(StoreBean::new)
+                        .mapToLong(StoreBean::getLongestPauseNanos)
+                        .max()
+                        .orElse(0),
+                0));
+    }
+
+    private long sum(ToLongFunction<StoreBean> value) {
+        return stores().map(StoreBean::new).mapToLong(value).sum();
+    }
+
+    Stream<DurableStore> stores() {
+        return held.values().stream().map(each -> each.store);
+    }
+
+    StoreMeters meters() {
+        return meters;
+    }
+
+    Set<Object> subjects() {
+        return subjects;
+    }
+
+    Map<Class<?>, String> reflected() {
+        return reflected;
+    }
+
+    HandoverDeadlocks deadlocks() {
+        return deadlocks;
+    }
+
+    Environment environment() {
+        return environment;
+    }
+
+    boolean isOf(SharedStore opened) {
+        return store == opened;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Saves and releases all objects, before the store is closed. */
+    void close() {
+        closed = true;
+        sweeps.values().forEach(OutboxSweep::stop);
+        environment.states().removeNamed(name, SharedObjects.class, this);
+        store.beginClosing();
+        held.keySet().forEach(this::release);
+    }
+
+    @Override
+    public String toString() {
+        return name;
     }
 }

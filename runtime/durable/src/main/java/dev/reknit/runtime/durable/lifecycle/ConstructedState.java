@@ -1,0 +1,102 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateImage;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resets an object before it is reloaded, where recovery expects one that was just constructed. A transient field may
+ * cache a value of the old state. Thread-safe.
+ */
+final class ConstructedState {
+    private static final ClassValue<List<Field>> UNSAVED = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+                OpenPackages.share(each);
+                Stream.of(each.getDeclaredFields())
+                        .filter(ConstructedState::isUnsaved)
+                        .forEach(fields::add);
+            }
+            fields.forEach(each -> each.setAccessible(true));
+            return fields;
+        }
+    };
+
+    private final Object self;
+    private final List<Field> fields;
+    private final @Nullable Object[] initial;
+
+    /** The values right after the first recovery; null before that, and once the factory has returned. */
+    private @Nullable Object @Nullable [] recovered;
+
+    /** A log of commands may begin at the constructed state, without a checkpoint. */
+    private final @Nullable StateImage image;
+
+    ConstructedState(DurableObject durable, Object self) {
+        this.self = self;
+        this.fields = UNSAVED.get(durable.type().type());
+        this.initial = read();
+        this.image = durable.effects() == null ? StateImage.of(self, durable.types()) : null;
+    }
+
+    private static boolean isUnsaved(Field field) {
+        return (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0
+                && !field.isSynthetic()
+                && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)
+                && (Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Ephemeral.class));
+    }
+
+    synchronized void constructorReturned() {
+        recovered = read();
+    }
+
+    /** Keeps the values that the factory has injected after the constructor. */
+    synchronized void factoryReturned() {
+        @Nullable Object[] now = read();
+        for (int i = 0; recovered != null && i < now.length; i++) {
+            if (fields.get(i).getType().isPrimitive()
+                    ? !Objects.equals(now[i], recovered[i])
+                    : now[i] != recovered[i]) {
+                initial[i] = now[i];
+            }
+        }
+        recovered = null;
+    }
+
+    synchronized void restore() {
+        factoryReturned();
+        try {
+            for (int i = 0; i < initial.length; i++) {
+                fields.get(i).set(self, initial[i]);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+        if (image != null) {
+            image.fill(self);
+        }
+    }
+
+    private @Nullable Object[] read() {
+        @Nullable Object[] values = new Object[fields.size()];
+        try {
+            for (int i = 0; i < values.length; i++) {
+                values[i] = fields.get(i).get(self);
+            }
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+        return values;
+    }
+}

@@ -1,0 +1,19 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Runs tasks in order, one at a time, on the threads of a pool. Thread-safe. */
+final class SerialExecutor implements Executor {
+    private final Executor pool;
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
+
+    SerialExecutor(Executor pool) {
+        this.pool = pool;
+    }
+
+    @Override
+    public synchronized void execute(Runnable task) {
+        last = last.whenCompleteAsync((result, failure) -> task.run(), pool);
+    }
+}
