@@ -5,6 +5,7 @@ import dev.reknit.runtime.store.StoreLockedException;
 import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -63,16 +64,17 @@ final class Acquisition {
     private @Nullable Acquired attempt() throws IOException {
         lease.checkAvailable();
         long term = lease.renewedTerm();
-        ObjectRows.Row row = database.execute((connection, again) -> rows.find(connection, name));
+        ObjectRows.Row row = database.execute((connection, again) -> Optional.ofNullable(rows.find(connection, name)))
+                .orElse(null);
         if (row == null) {
-            return create(term);
+            return create(term).orElse(null);
         }
         Leases.Row holder = row.lease();
         if (row.owner().equals(SharedMigration.UNMIGRATED)) {
-            Leases.Row older = migration.fence(name, row.id());
-            if (older != null) {
-                await(older, false, "Stop that process, which runs an older version of Reknit");
-            }
+            migration
+                    .fence(name, row.id())
+                    .ifPresent(
+                            older -> await(older, false, "Stop that process, which runs an older version of Reknit"));
         } else if (holder == null || row.owner().equals(lease.name())) {
             if (database.<Boolean>execute((connection, again) -> rows.take(connection, row, request))) {
                 return new Acquired(row.id(), row.version() + 1, term);
@@ -88,18 +90,18 @@ final class Acquisition {
         return null;
     }
 
-    private @Nullable Acquired create(long term) throws IOException {
+    private Optional<Acquired> create(long term) throws IOException {
         return database.transact((connection, again) -> {
             if (migration.list(connection, name)) {
                 if (rows.find(connection, name) == null) { // Transient if it was deleted in between.
                     throw new SQLException(
                             "its row in reknit_object is missing. Restore all reknit_ tables together", "40001");
                 }
-                return null;
+                return Optional.empty();
             }
             long id = migration.reserve(connection, name);
             ObjectRows.insert(connection, id, name, lease.name(), request.movable(), request.hasOutbox());
-            return new Acquired(id, 0, term);
+            return Optional.of(new Acquired(id, 0, term));
         });
     }
 

@@ -211,7 +211,7 @@ final class JdbcSharedStore implements SharedStore {
     public void delete(Member object) {
         ObjectName own = new ObjectName(name, object);
         call("delete " + own.text(), () -> {
-            if (database.execute((connection, again) -> new Leases(database).find(connection, own.ofLease())) != null) {
+            if (database.execute((connection, again) -> new Leases(database).find(connection, own.ofLease()) != null)) {
                 OwnedObject owned = own(own, pinned(List.of()));
                 try {
                     owned.delete();

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Migrates a shared store from the layout with a lease per object, and fences the processes that use that layout.
@@ -134,7 +134,7 @@ record SharedMigration(Database database, String store) {
     }
 
     /** Fences a listed object, and leaves it free. Returns its lease instead if an older process holds that. */
-    Leases.@Nullable Row fence(ObjectName name, long id) throws IOException {
+    Optional<Leases.Row> fence(ObjectName name, long id) throws IOException {
         return database.transact((connection, again) -> {
             // Waits for the locks by which the holder's writes check the token.
             Sql.number(connection, "select id from reknit_lease where id = ?" + durably() + " for update", id);
@@ -143,7 +143,7 @@ record SharedMigration(Database database, String store) {
                 unlist(connection, name);
             } else if (lease.expires() != FENCED) {
                 if (lease.expires() > lease.now() && !lease.holder().isGone()) {
-                    return lease;
+                    return Optional.of(lease);
                 }
                 Sql.update(
                         connection,
@@ -157,7 +157,7 @@ record SharedMigration(Database database, String store) {
                     throw new SQLException("the row of " + name.text() + " was replaced meanwhile", "40001");
                 }
             }
-            return null;
+            return Optional.empty();
         });
     }
 
