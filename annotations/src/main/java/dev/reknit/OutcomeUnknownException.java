@@ -10,24 +10,49 @@ import org.jspecify.annotations.Nullable;
 public final class OutcomeUnknownException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
 
+    /** See {@link #isRetrySafe}. */
+    private final boolean retrySafe;
+
     /**
-     * Creates the exception.
+     * Creates the exception for a {@link Replicated} call, for which a retry {@linkplain #isRetrySafe is safe}.
      *
      * @param message the call, and what kept it from being answered
      * @param cause what was thrown on the way, or null
      */
     public OutcomeUnknownException(String message, @Nullable Throwable cause) {
-        super("Replicated", message, cause);
+        this("Replicated", message, cause, true);
     }
 
     /**
-     * Creates the exception for another annotation than {@link Replicated}.
+     * Creates the exception for a call that another attempt could apply twice.
      *
      * @param policy the simple name of the annotation
      * @param message the call, and why it got no answer
      * @param cause the failure of the request, or null
      */
     public OutcomeUnknownException(String policy, String message, @Nullable Throwable cause) {
+        this(policy, message, cause, false);
+    }
+
+    /**
+     * Creates the exception.
+     *
+     * @param policy the simple name of the annotation
+     * @param message the call, and why it got no answer
+     * @param cause the failure of the request, or null
+     * @param retrySafe see {@link #isRetrySafe}
+     */
+    public OutcomeUnknownException(String policy, String message, @Nullable Throwable cause, boolean retrySafe) {
         super(policy, message, cause);
+        this.retrySafe = retrySafe;
+    }
+
+    /**
+     * Returns whether the receiver deduplicates the attempts of the {@link Retry} on the method that threw this. Only
+     * then may its {@link Timeout} replace this exception, and so cause another attempt. A new call of the method is
+     * never deduplicated.
+     */
+    public boolean isRetrySafe() {
+        return retrySafe;
     }
 }

@@ -23,11 +23,12 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>Which machines take part is said by the configuration of the class's {@linkplain Checkpointed#store() store}, with the library {@code
- * reknit-cluster}. Without that, there is one, and its store is a folder.
+ * <p>The configuration of the class's {@linkplain Checkpointed#store() store} lists the members, and needs
+ * {@code reknit-cluster}. Without it, the store is a folder on one machine.
  *
- * <p>{@link Journaled} calls are made on every machine, in one order. Only they change the object: another method that does is taken back, and
- * throws. Arguments are copies, as are results that may be changed. {@code docs/replication.md} says more.
+ * <p>{@link Journaled} calls run on every member in the same order, so they must be deterministic. Any other method that
+ * changes the object is rolled back, and throws. Arguments and mutable results are copies. A member may construct
+ * temporary instances for its snapshots, so keep constructors free of side effects. See {@code docs/replication.md}.
  */
 @Documented
 @Inherited

@@ -128,7 +128,13 @@ final class Admission {
                 return;
             }
         }
-        if (all.stream()
+        List<String> conflicting = reports.conflictingStores(all);
+        if (!conflicting.isEmpty()) {
+            monitor.out(
+                    ClusterCode.CLUSTER_STORES_CONFLICT,
+                    "the folders of members " + conflicting + " hold different stores, and a cluster starts from one."
+                            + " Keep the right one, move the others away, and restart those members");
+        } else if (all.stream()
                 .filter(Report::inherits)
                 .findFirst()
                 .orElse(all.get(0))

@@ -9,6 +9,7 @@ import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,8 +18,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends calls to the leader until one has answered, each time with the same number, so that it is made once. The answer is what the leader says, or what this member finds when it
- * makes the call itself. Safe for use by several threads.
+ * Sends a call to the leader until it is committed, always with the same number, so that it is applied once. The result
+ * is the leader's or this member's own, whichever comes first. Thread-safe.
  */
 final class Calls {
     /** How often who waits for an answer looks whether there is another leader. More often slows a busy member. */
@@ -34,6 +35,7 @@ final class Calls {
     private final Reads reads;
     private final Reports reports;
     private final Monitor monitor;
+    private final ClockExchange clock;
     private final Batches batches = new Batches(this::ask, System::nanoTime);
 
     /** Whether the locks of this program are in this log. */
@@ -46,7 +48,8 @@ final class Calls {
             PendingCalls pending,
             Reads reads,
             Reports reports,
-            Monitor monitor) {
+            Monitor monitor,
+            ClockExchange clock) {
         this.settings = settings;
         this.node = node;
         this.connections = connections;
@@ -54,6 +57,7 @@ final class Calls {
         this.reads = reads;
         this.reports = reports;
         this.monitor = monitor;
+        this.clock = clock;
     }
 
     void answer(Reception reception, ReplicatedState state) {
@@ -63,25 +67,26 @@ final class Calls {
             }
             // The leader adds the secrets, since a caller that lags may not know of the upgrade.
             node.checkLeads();
-            byte[] entry = Wire.readRest(from);
-            return node.append(
-                    state.protocol() < Protocol.UUID_SECRETS
-                            ? entry
-                            : Command.read(entry).withSecrets().encoded());
+            if (!clock.isReady()) {
+                throw Unanswered.notNow("the leader has not compared its clock with the others yet");
+            }
+            return node.append(Command.read(Wire.readRest(from))
+                    .stamped(clock.millis(), state.protocol() >= Protocol.UUID_SECRETS)
+                    .encoded());
         });
         reception.on(Question.UNMADE, from -> {
             long index = from.readLong();
             reads.awaitNewest("skip");
-            if (index < 1 || state.objects(each -> each.hasUnmade(index)).isEmpty()) {
+            if (index < 1 || state.changed(each -> each.hasUnmade(index)).isEmpty()) {
                 throw Unanswered.refused(
-                        "it is not stopped by that entry. If it has made the call, give the others its version of the program");
+                        "it is not stopped by that entry. If it has applied the call, deploy its version on the others");
             }
             return Wire.NOTHING;
         });
     }
 
     /** The member that begins a group is its majority until it has admitted the others. Nothing is acknowledged before that. */
-    private boolean isFormed(ReplicatedState state) {
+    boolean isFormed(ReplicatedState state) {
         return state.hasCalls() || state.admitted().size() >= settings.members().size();
     }
 
@@ -99,7 +104,8 @@ final class Calls {
 
     /** As {@link dev.reknit.runtime.store.ReplicatedStore#call}. */
     @Nullable
-    Object make(Replica replica, byte[] call, String method, CallMemory memory) throws Throwable {
+    Object make(Replica replica, @Nullable LiveReplica live, byte[] call, String method, CallMemory memory)
+            throws Throwable {
         String lost = Lease.lost();
         if (lost != null && memory.content() == null) {
             throw lockLost(replica.member(), lost);
@@ -109,7 +115,7 @@ final class Calls {
         memory.leave(sent);
         PendingCalls.Made made;
         try {
-            made = made(replica, call, method, sent);
+            made = made(replica, live, call, method, sent);
         } catch (OutcomeUnknownException unknown) {
             memory.threw(unknown);
             throw unknown;
@@ -126,27 +132,32 @@ final class Calls {
             throw made.copy() == null
                     ? newer
                     : new OutcomeUnknownException(
-                            method + " was made, but this program cannot read what the leader returned: "
+                            method + " is committed, but this version of the application cannot read its result: "
                                     + newer.getMessage() + ". Update it",
                             newer);
         }
     }
 
-    private PendingCalls.Made made(Replica replica, byte[] call, String method, PendingCalls.Pending sent) {
+    private PendingCalls.Made made(
+            Replica replica, @Nullable LiveReplica live, byte[] call, String method, PendingCalls.Pending sent) {
         CompletableFuture<PendingCalls.Made> here = sent.made();
         long[] tokens = fenced ? Lease.tokens() : Command.Call.NO_TOKENS;
-        Command command = new Command.Call(
-                tokens, pending.process(), sent.number(), System.currentTimeMillis(), replica.member(), call);
+        Command command =
+                new Command.Call(tokens, pending.process(), sent.number(), clock.millis(), replica.member(), call);
         Answer told = send(command, here, method, sent.isSent());
         if (told != null && !here.isDone()) {
             reads.wrote(told.index());
             if (told.result().length > 0) {
                 here.complete(new PendingCalls.Made(new ReplicatedStore.Outcome(null, null), told.result()));
-            } else if (!reads.has(told.index()) || !here.isDone()) {
+            } else if (!reads.has(told.index())
+                    || (live != null && !here.isDone() && !live.awaitBacklog(Long.MAX_VALUE))
+                    || !here.isDone()) {
                 throw new OutcomeUnknownException(
-                        method + " was made, but member " + settings.self()
-                                + " has not learned what became of it: it is far behind the others, or has got their state"
-                                + " meanwhile. Look at the object before you call again",
+                        method + " is committed, but member " + settings.self() + " does not have its result: "
+                                + (Thread.currentThread().isInterrupted()
+                                        ? "the thread was interrupted"
+                                        : "it lags far behind, or its copy of the object was replaced meanwhile")
+                                + ". Read the object before you call again",
                         null);
             }
         }
@@ -159,6 +170,25 @@ final class Calls {
                 .index();
     }
 
+    /** Removes objects exactly once, and waits until this member has applied that. */
+    void remove(List<Member> objects, boolean erase, String operation) {
+        PendingCalls.Pending numbered = pending.begin();
+        pending.end(numbered);
+        try {
+            if (!reads.has(
+                    append(new Command.Remove(pending.process(), numbered.number(), erase, objects), operation))) {
+                throw unknown(operation, null);
+            }
+        } catch (OutcomeUnknownException unknown) { // Another attempt would have another number.
+            throw new OutcomeUnknownException("Replicated", String.valueOf(unknown.getMessage()), unknown.getCause());
+        }
+    }
+
+    /** Returns the time of day by the majority of the members. */
+    long millis() {
+        return clock.millis();
+    }
+
     /** As {@link Cluster#skip}. */
     void skip(long index) {
         reads.awaitNewest("skip");
@@ -167,7 +197,7 @@ final class Calls {
                 var unused = Connections.await(
                         connections.ask(each, Question.UNMADE, to -> to.writeLong(index), settings.patience()));
             } catch (Unanswered no) {
-                throw Unanswered.refused("each member has to say that it has not made the call of entry " + index
+                throw Unanswered.refused("each member must confirm that it has not applied the call of entry " + index
                         + ", and " + each.name() + " does not: " + no.why());
             }
         }
@@ -236,7 +266,8 @@ final class Calls {
         return here.isDone() ? null : Connections.await(sent);
     }
 
-    private static void await(CompletableFuture<?> future, long nanos) {
+    /** Waits a limited time for a future, whatever its outcome. Keeps an interrupt. */
+    static void await(CompletableFuture<?> future, long nanos) {
         try {
             Object unused = future.get(nanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException notNow) {
@@ -262,11 +293,11 @@ final class Calls {
 
     private OutcomeUnknownException unknown(String method, @Nullable Throwable why) {
         return new OutcomeUnknownException(
-                method + " was sent, and nobody has said "
+                method + " was sent, but no majority has confirmed it "
                         + (Thread.currentThread().isInterrupted()
                                 ? "before the thread was interrupted"
                                 : "in " + settings.patience().toMillis() + " ms")
-                        + " whether a majority has it. It may have been made, or be made later: look at the object before you call again. "
+                        + ". It may have been applied, or be applied later: read the object before you call again. "
                         + monitor.advice(),
                 why);
     }

@@ -48,9 +48,7 @@ final class ClusterLeaseStore implements LeaseStore {
         UUID request = UUID.randomUUID();
         if (held == null || held.hasRunOut(System.nanoTime())) {
             long over = held == null ? 0 : held.renewed();
-            held = after(
-                    name,
-                    new Command.Take(name, request, holder, length.toNanos(), over, System.currentTimeMillis(), above));
+            held = after(name, new Command.Take(name, request, holder, length.toNanos(), over, calls.millis(), above));
         }
         return held == null
                 ? new LeaseStore.Answer(0, "another member")
@@ -82,15 +80,15 @@ final class ClusterLeaseStore implements LeaseStore {
                             holder,
                             minHold.toNanos(),
                             before == null ? 0 : before.renewed(),
-                            System.currentTimeMillis(),
+                            calls.millis(),
                             0));
         }
         return held;
     }
 
     /** Uses the time of day, because a restarted member would otherwise begin every hold time again. */
-    private static boolean isOver(LeaseTable.Held hold) {
-        return System.currentTimeMillis() - hold.taken().millis()
+    private boolean isOver(LeaseTable.Held hold) {
+        return calls.millis() - hold.taken().millis()
                 >= TimeUnit.NANOSECONDS.toMillis(hold.taken().lengthNanos());
     }
 

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxReadAge how old a state may be that is read without asking the others
  * @param compareEvery the time between comparisons of the states
  * @param snapshotEvery how many calls and other entries there are between snapshots
+ * @param standIns whether temporary instances may execute the calls of passive objects
  * @param loader whose {@code reknit.properties} counts
  * @param tls null if members talk in the clear
  * @param files how backups are written
@@ -53,6 +54,7 @@ record ClusterSettings(
         Duration maxReadAge,
         Duration compareEvery,
         int snapshotEvery,
+        boolean standIns,
         @Nullable ClassLoader loader,
         @Nullable GrpcTlsConfig tls,
         FolderStoreSettings files) {
@@ -64,8 +66,9 @@ record ClusterSettings(
     private static final String MAX_READ_AGE = "maxReadAge";
     private static final String COMPARE_EVERY = "compareEvery";
     private static final String SNAPSHOT_EVERY = "snapshotEvery";
-    static final Set<String> WORDS =
-            Set.of(MEMBERS, MEMBER, BIND, PATIENCE, LEADER_TIMEOUT, MAX_READ_AGE, COMPARE_EVERY, SNAPSHOT_EVERY);
+    private static final String STAND_INS = "standIns";
+    static final Set<String> WORDS = Set.of(
+            MEMBERS, MEMBER, BIND, PATIENCE, LEADER_TIMEOUT, MAX_READ_AGE, COMPARE_EVERY, SNAPSHOT_EVERY, STAND_INS);
 
     private static final Pattern NAME = Pattern.compile("[^~/\\\\,]+");
     private static final Pattern ADDRESS = Pattern.compile("(?:([\\w.-]+|\\[[\\w:.%]+]):)?(\\d{1,5})");
@@ -94,6 +97,7 @@ record ClusterSettings(
                 duration(settings, MAX_READ_AGE, "0s", "0s", "24h"),
                 duration(settings, COMPARE_EVERY, "1m", "1s", "24h"),
                 settings.number(SNAPSHOT_EVERY, 10, Integer.MAX_VALUE, 10_000),
+                settings.flag(STAND_INS, true),
                 settings.loader(),
                 Tls.of(settings),
                 FolderStoreSettings.of(settings));

@@ -1,12 +1,10 @@
 package dev.reknit.cluster;
 
-import dev.reknit.NoQuorumException;
-import dev.reknit.OutcomeUnknownException;
-import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.CallMemory;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.BackupSchedule;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.durable.ReplicaStandIns;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.lock.LeaseStore;
 import dev.reknit.runtime.store.FolderStore;
@@ -21,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +38,13 @@ final class ClusterStore implements ReplicatedStore {
     private final Protocol protocol;
     private final Membership membership;
     private final Admission admission;
+    private final ClockExchange clock;
+    private final ReplicaStandIns standIns;
+    private final Compaction compaction;
     private final Comparison comparison;
+    private final Snapshots snapshots;
+    private final Erasure erasure;
+    private final ClusterObjects objects;
     private final Cluster cluster;
     private final Chores chores;
     private final @Nullable BackupSchedule backups;
@@ -53,19 +55,26 @@ final class ClusterStore implements ReplicatedStore {
     private ClusterStore(ClusterSettings settings, MemberFolder folder) throws IOException {
         this.settings = settings;
         monitor = new Monitor(settings, environment);
-        former = new FormerStore(settings, environment);
         PendingCalls pending = new PendingCalls(monitor);
         state = new ReplicatedState(pending, Stores.of(environment).givenUp(settings.name(), settings.loader()));
+        former = new FormerStore(settings, environment, state, monitor);
         Reception reception = new Reception(settings.name());
         node = new Node(settings, folder, state, reception, monitor);
         connections = new Connections(settings, node, reception);
         reads = new Reads(settings, node, connections, monitor);
         reports = new Reports(settings, node, state, connections, monitor, !former.isEmpty());
-        calls = new Calls(settings, node, connections, pending, reads, reports, monitor);
+        clock = new ClockExchange(settings, node, state, connections, monitor);
+        calls = new Calls(settings, node, connections, pending, reads, reports, monitor, clock);
         protocol = new Protocol(node, state, monitor);
         membership = new Membership(settings, node, state, connections, reports, former, protocol);
         admission = new Admission(settings, node, reports, membership, monitor);
-        comparison = new Comparison(settings, node, state, connections, reads, monitor);
+        standIns = new ReplicaStandIns(settings.name(), this, settings.loader(), environment);
+        StateTransfers transfers = new StateTransfers(node, state, connections, reads, monitor);
+        compaction = new Compaction(settings, state, transfers, standIns);
+        comparison = new Comparison(settings, node, state, connections, compaction, transfers, monitor);
+        snapshots = new Snapshots(settings, node, state, compaction, calls, reads);
+        erasure = new Erasure(settings, node, state, snapshots, former, calls, reads, reports);
+        objects = new ClusterObjects(settings, state, calls, reads, former, compaction, monitor);
         backups = BackupSchedule.ofCopies(settings.name(), environment, settings.loader(), this::copy);
         cluster = new Cluster(settings, membership, reports, calls, monitor, backups);
         chores = new Chores(monitor);
@@ -74,6 +83,10 @@ final class ClusterStore implements ReplicatedStore {
         calls.answer(reception, state);
         membership.answer(reception);
         comparison.answer(reception);
+        transfers.answer(reception);
+        clock.answer(reception);
+        former.answer(reception);
+        erasure.answer(reception);
     }
 
     /**
@@ -113,6 +126,8 @@ final class ClusterStore implements ReplicatedStore {
         environment.shown(Cluster.class);
         chores.start("members", this::lookAtMembers);
         chores.start("objects", this::lookAtObjects);
+        chores.start("snapshots", this::lookAtFiles);
+        chores.start("clock", clock::exchange);
         if (environment == Environment.system()) {
             atEnd = ExitHook.add("reknit-cluster-end", this::end);
         }
@@ -134,15 +149,23 @@ final class ClusterStore implements ReplicatedStore {
         return quorum;
     }
 
-    private boolean lookAtObjects() throws IOException {
-        if (node.leader() != null) {
+    private boolean lookAtObjects() {
+        state.forgetCollected();
+        if (node.leader() != null && calls.isFormed(state)) {
             comparison.goOn();
-            if (node.machine().isSaveDue() || !state.objects(ObjectState::isDue).isEmpty()) {
-                node.save();
+            objects.importRecovered();
+            if (former.needsReconciling()) {
+                reads.awaitNewest("The import");
+                former.reconcile(each -> calls.append(each, "The import"));
             }
-            state.unknown().stream()
-                    .filter(each -> former.needsClass(each.member()))
-                    .forEach(each -> known(each, "The recovery of " + each));
+        }
+        return true;
+    }
+
+    private boolean lookAtFiles() throws IOException {
+        if (node.leader() != null) {
+            snapshots.maintain();
+            erasure.resume();
         }
         return true;
     }
@@ -151,7 +174,15 @@ final class ClusterStore implements ReplicatedStore {
         if (backups != null) {
             backups.end();
         }
+        snapshots.prepareShutdown();
         membership.resign();
+        try {
+            if (node.member() != null) {
+                node.save();
+            }
+        } catch (IOException | Unanswered failure) {
+            monitor.troubled(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(failure));
+        }
     }
 
     Cluster cluster() {
@@ -168,23 +199,19 @@ final class ClusterStore implements ReplicatedStore {
 
     @Override
     public void before(Member object, Consumer<Store> recovery) {
-        if (former.needsClass(object) && state.find(object) == null) {
-            former.with(recovery);
-        }
+        former.recover(object, recovery);
     }
 
     @Override
     public void join(Replica replica) {
-        state.join(replica);
+        standIns.learn(replica);
+        objects.join(replica);
     }
 
     @Override
     public @Nullable Object call(Replica replica, byte[] call, String method, CallMemory memory) throws Throwable {
         try {
-            if (memory.content() == null) { // Else an attempt has sent it, and nobody may say that it was not made.
-                checkGoesOn(replica, method);
-            }
-            Object result = calls.make(replica, call, method, memory);
+            Object result = objects.call(replica, call, method, memory);
             monitor.called(null);
             return result;
         } catch (Throwable failure) {
@@ -195,86 +222,46 @@ final class ClusterStore implements ReplicatedStore {
 
     @Override
     public void awaitNewest(Replica replica, String method) {
-        reads.awaitRecent(method);
-        if (replica.isSpoiled()) {
-            state.with(replica.member(), ObjectState::sound);
-        }
-        checkGoesOn(replica, method);
+        objects.awaitNewest(replica, method);
     }
 
-    private void checkGoesOn(Replica replica, String method) {
-        CompletableFuture<Boolean> mended = known(replica, method).mended();
-        if (mended != null
-                && !mended.copy()
-                        .completeOnTimeout(false, settings.patience().toNanos(), TimeUnit.NANOSECONDS)
-                        .join()) {
-            throw new NoQuorumException(
-                    method + " was not called: " + replica + " has diverged in member " + settings.self()
-                            + ", and has not got the state of another. " + monitor.advice(),
-                    null);
-        }
-        if (known(replica, method).stuck() != null) {
-            reads.awaitNewest(method); // The call may have been given up.
-            ObjectState.Stuck stuck = known(replica, method).stuck();
-            if (stuck != null) {
-                throw new StateRecoveryException(method + " was not called: " + stuck, stuck.why());
-            }
-        }
+    @Override
+    public boolean exists(Member object) {
+        calls.awaitFormed(state, "Checkpoints.find");
+        return state.exists(object);
     }
 
-    /** What the constructor made is what all begin with, unless another member was faster, or had the object before. */
-    private ObjectState known(Replica replica, String method) {
-        ObjectState known = state.find(replica.member());
-        if (known != null) {
-            return known;
-        }
-        calls.awaitFormed(state, method);
-        if (isNew(replica, method)) {
-            try {
-                former.bringIn(replica, command -> calls.append(command, method));
-            } catch (OutcomeUnknownException ofItsState) {
-                throw reads.noMajority(method);
-            }
-            reads.awaitNewest(method);
-        }
-        known = state.find(replica.member());
-        if (known == null) {
-            throw reads.noMajority(method);
-        }
-        return known;
+    @Override
+    public List<String> keys(String name, @Nullable String after, int limit) {
+        calls.awaitFormed(state, "Checkpoints.keys");
+        return state.keys(name, after, limit);
     }
 
-    private boolean isNew(Replica replica, String method) {
-        Member object = replica.member();
-        if (!former.needsClass(object)
-                && !reads.await(() -> state.reservedFor(object) == null || state.find(object) != null)) {
-            throw new StateRecoveryException(
-                    method + " was not called: " + replica + " is still in the folder of member "
-                            + state.reservedFor(object)
-                            + ", with a journal that only its class can run. Construct the object there",
-                    null);
+    @Override
+    public @Nullable Replica replica(Member object) {
+        return state.replica(object);
+    }
+
+    @Override
+    public void vacate(Member object) {
+        reads.awaitNewest("The constructor of " + Calls.text(object));
+        state.with(state.find(object), ObjectState::save);
+    }
+
+    @Override
+    public boolean remove(List<Member> removed, boolean erase) {
+        boolean existed = objects.remove(removed, erase);
+        if (erase) {
+            erasure.everywhere(connections);
         }
-        if (state.find(object) != null) {
-            return false;
-        }
-        for (String each : replica.formerNames()) {
-            Member before = new Member(each, object.key());
-            if (state.find(before) != null || state.reservedFor(before) != null) {
-                throw new StateRecoveryException(
-                        method + " was not called: the members know " + replica + " as " + each
-                                + ", and older programs may use that name. Keep it: @Checkpointed(name = \"" + each
-                                + "\")",
-                        null);
-            }
-        }
-        return true;
+        return existed;
     }
 
     @Override
     public void save() {
         reads.awaitNewest("Checkpoints.checkpoint");
         try {
-            node.save();
+            snapshots.write();
         } catch (IOException | Unanswered failure) {
             throw new StoreException("No snapshot was written: " + failure.getMessage(), failure);
         }
@@ -283,18 +270,23 @@ final class ClusterStore implements ReplicatedStore {
     /** All objects at one moment, as the checkpoints of a new store, for a backup. Its folder is the same each time. */
     private Store copy() {
         calls.awaitFormed(state, "The backup");
+        compaction.compactAll();
+        synchronized (erasure) {
+            return copy(erasure.backupCopy());
+        }
+    }
+
+    private Store copy(Path folder) {
         List<Member> all = state.objects();
-        comparison.shorten(1);
         Map<Member, ReplicatedStore.Saved> saved = state.saved();
         for (Member each : all) {
-            if (!saved.containsKey(each)) {
+            if (!saved.containsKey(each) && state.exists(each)) {
                 throw new StoreException(
                         Calls.text(each) + " is still in the folder of member " + state.reservedFor(each)
                                 + ", and would be missing. Construct the object there",
                         null);
             }
         }
-        Path folder = settings.folder().resolveSibling(settings.folder().getFileName() + ".copy");
         try {
             FileUtils.deleteFully(folder);
         } catch (IOException failure) {
@@ -312,7 +304,7 @@ final class ClusterStore implements ReplicatedStore {
 
     @Override
     public void leave(Replica replica) {
-        state.leave(replica);
+        objects.leave(replica);
     }
 
     @Override
@@ -332,6 +324,7 @@ final class ClusterStore implements ReplicatedStore {
             backups.close();
         }
         chores.close();
+        snapshots.prepareShutdown();
         membership.resign();
         connections.close();
         monitor.close();

@@ -21,7 +21,7 @@ sealed interface Command {
      * @param tokens of the locks that its caller has: it is made only if they are still held
      * @param process whose call it is
      * @param number of the call in that process; the same each time when it is sent again
-     * @param millis when it was made, by the clock there
+     * @param millis its time, which the leader replaces by its own
      * @param call as a replica of the object has encoded it
      */
     record Call(long[] tokens, UUID process, long number, long millis, Member object, byte[] call) implements Command {
@@ -44,8 +44,8 @@ sealed interface Command {
         }
 
         @Override
-        public Call withSecrets() {
-            return new Call(tokens, process, number, millis, object, OrderedCalls.withSecret(call));
+        public Call stamped(long now, boolean withSecret) {
+            return new Call(tokens, process, number, now, object, withSecret ? OrderedCalls.withSecret(call) : call);
         }
 
         private static Call read(DataInputStream from, int locks) throws IOException {
@@ -75,8 +75,9 @@ sealed interface Command {
         }
 
         @Override
-        public Batch withSecrets() {
-            return new Batch(calls.stream().map(Call::withSecrets).toList());
+        public Batch stamped(long now, boolean withSecret) {
+            return new Batch(
+                    calls.stream().map(each -> each.stamped(now, withSecret)).toList());
         }
 
         private static Batch read(DataInputStream from) throws IOException {
@@ -171,6 +172,11 @@ sealed interface Command {
             to.writeLong(millis);
             to.writeLong(above);
         }
+
+        @Override
+        public Take stamped(long now, boolean withSecret) {
+            return new Take(name, request, holder, lengthNanos, over, now, above);
+        }
     }
 
     /** Renews a lease, or with {@code goesOn} false gives it back. */
@@ -193,10 +199,59 @@ sealed interface Command {
         }
     }
 
+    /**
+     * Removes objects. It is numbered like a call, so that a duplicate does not remove their successors.
+     *
+     * @param erase whether each member also deletes them from its files
+     */
+    record Remove(UUID process, long number, boolean erase, List<Member> objects) implements Command {
+        @Override
+        public void write(DataOutput to) throws IOException {
+            to.writeByte(12);
+            Wire.write(process, to);
+            to.writeLong(number);
+            to.writeBoolean(erase);
+            for (Member each : objects) {
+                Wire.write(each, to);
+            }
+        }
+
+        private static Remove read(DataInputStream from) throws IOException {
+            Remove remove = new Remove(Wire.readId(from), from.readLong(), from.readBoolean(), new ArrayList<>());
+            while (from.available() > 0) {
+                remove.objects.add(Wire.readObject(from));
+            }
+            return remove;
+        }
+    }
+
+    /** Records which objects of a {@link FormerStore} the cluster has taken over. */
+    record Imported(List<Long> fingerprints) implements Command {
+        @Override
+        public void write(DataOutput to) throws IOException {
+            to.writeByte(13);
+            Wire.writeLongs(fingerprints, to);
+        }
+    }
+
+    /** Fills the open log segment, for an {@link Erasure}. */
+    record Padding(int bytes) implements Command {
+        @Override
+        public void write(DataOutput to) throws IOException {
+            to.writeByte(14);
+            to.write(new byte[bytes]);
+        }
+    }
+
+    /** Returns an entry without effect that every release can apply: it releases a lease that nobody holds. */
+    static Command nothing() {
+        return new Hold("", 0, false);
+    }
+
     void write(DataOutput to) throws IOException;
 
-    /** Gives each call in this command a new secret for its UUIDs. */
-    default Command withSecrets() {
+    /** Returns this command with the leader's time, and with a new secret for each call if requested. */
+    default Command stamped(long now, boolean withSecret) {
         return this;
     }
 
@@ -237,6 +292,9 @@ sealed interface Command {
                 case 9 -> new Hold(from.readUTF(), from.readLong(), from.readBoolean());
                 case 10 -> Batch.read(from);
                 case 11 -> new Upgrade(Protocol.checkKnown(from.readInt()));
+                case 12 -> Remove.read(from);
+                case 13 -> new Imported(Wire.readLongs(from));
+                case 14 -> new Padding(from.available());
                 default ->
                     throw new IllegalStateException("The log has an entry of kind " + kind
                             + ", which this version of Reknit does not know. Update this member");

@@ -2,13 +2,10 @@ package dev.reknit.cluster;
 
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.encoding.StateHash;
-import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore.Member;
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,59 +15,89 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 
 /**
- * Finds objects that hold something else here than in the other members, and makes them anew from one of those. The leader appends an entry at which each member saves its objects. Each
- * hashes them while calls go on, and asks the others for theirs. The majority is right. Where all have a hash and there is none, the most votes are, then the first member by name: all
- * have to go on from one state. One thread {@linkplain #goOn goes on}; any may ask.
+ * Finds and repairs objects that differ between members. The leader appends an entry at which each member samples its
+ * objects. Each hashes them while calls continue, asks the others for their hashes, and picks the same winner by
+ * {@link #PREFERRED}. One thread {@linkplain #goOn drives} it; any may ask for the hashes.
  */
 final class Comparison {
-    private static final Duration TRANSFER = Duration.ofMinutes(2);
-    private static final String WHAT = "A comparison of states";
+    /**
+     * Prefers the state that most instances of the application have computed, since stand-ins and copies answer no
+     * caller; then the one that last answered a caller; then the most frequent. The first member by name breaks a tie.
+     */
+    private static final Comparator<Map<Peer, Vote>> PREFERRED = Comparator.<Map<Peer, Vote>>comparingLong(
+                    group -> group.values().stream().filter(Vote::executed).count())
+            .thenComparingLong(group ->
+                    group.values().stream().mapToLong(Vote::answered).max().orElse(0))
+            .thenComparingInt(Map::size);
 
     private final ClusterSettings settings;
     private final Node node;
     private final ReplicatedState state;
     private final Connections connections;
-    private final Reads reads;
+    private final Compaction compaction;
+    private final StateTransfers transfers;
     private final Monitor monitor;
 
-    /** Those of the same entry as {@link #own}, by the names of their members. */
+    /** The hashes of the same entry as {@link #own}, by member. */
     private final Map<Peer, Hashes> known = new TreeMap<>(Comparator.comparing(Peer::name));
 
-    private final Set<Member> undecided = new HashSet<>();
+    /** By the identity of the encoded state, so that unchanged objects are not hashed again. */
+    private final Map<Object, StateHash> cache = new WeakHashMap<>();
 
-    /** Objects that have diverged, and who has them right. */
-    private final Map<Member, List<Peer>> diverged = new HashMap<>();
+    private final Set<ObjectState> undecided = new HashSet<>();
+
+    /** The objects that have diverged, and the members to repair them from. */
+    private final Map<ObjectState, Set<Peer>> diverged = new HashMap<>();
 
     private volatile Hashes own = new Hashes(0, Map.of());
+    private boolean ranked;
     private long indexBefore;
     private long comparedNanos = System.nanoTime();
 
-    private record Hashes(long index, Map<Member, StateHash> objects) {
+    /** A member's hash of an object, with its rank as in {@link ObjectState.View}. */
+    private record Vote(StateHash hash, boolean executed, long answered) {}
+
+    private record Hashes(long index, Map<Member, Vote> objects) {
+        /** The ranks come last, where older releases ignore them. */
         void write(DataOutput to) throws IOException {
             to.writeInt(objects.size());
-            for (Map.Entry<Member, StateHash> each : objects.entrySet()) {
+            for (Map.Entry<Member, Vote> each : objects.entrySet()) {
+                StateHash hash = each.getValue().hash;
                 Wire.write(each.getKey(), to);
-                to.writeInt(each.getValue().classes().size());
-                for (Map.Entry<String, Integer> type : each.getValue().classes().entrySet()) {
+                to.writeInt(hash.classes().size());
+                for (Map.Entry<String, Integer> type : hash.classes().entrySet()) {
                     to.writeUTF(type.getKey());
                     to.writeInt(type.getValue());
                 }
-                to.writeLong(each.getValue().value());
+                to.writeLong(hash.value());
+            }
+            for (Vote each : objects.values()) {
+                to.writeBoolean(each.executed);
+                to.writeLong(each.answered);
             }
         }
 
-        static Hashes read(long index, DataInput from) throws IOException {
-            Map<Member, StateHash> objects = new HashMap<>();
+        static Hashes read(long index, DataInputStream from) throws IOException {
+            Map<Member, Vote> objects = new LinkedHashMap<>();
+            Map<Map<String, Integer>, Map<String, Integer>> distinct = new HashMap<>();
             for (int left = from.readInt(); left > 0; left--) {
                 Member object = Wire.readObject(from);
                 Map<String, Integer> classes = new HashMap<>();
                 for (int more = from.readInt(); more > 0; more--) {
                     classes.put(from.readUTF(), from.readInt());
                 }
-                objects.put(object, new StateHash(from.readLong(), classes));
+                StateHash hash = new StateHash(from.readLong(), distinct.computeIfAbsent(classes, same -> same));
+                objects.put(object, new Vote(hash, false, 0));
+            }
+            for (Map.Entry<Member, Vote> each : objects.entrySet()) {
+                if (from.available() > 0) {
+                    each.setValue(new Vote(each.getValue().hash, from.readBoolean(), from.readLong()));
+                }
             }
             return new Hashes(index, objects);
         }
@@ -81,13 +108,15 @@ final class Comparison {
             Node node,
             ReplicatedState state,
             Connections connections,
-            Reads reads,
+            Compaction compaction,
+            StateTransfers transfers,
             Monitor monitor) {
         this.settings = settings;
         this.node = node;
         this.state = state;
         this.connections = connections;
-        this.reads = reads;
+        this.compaction = compaction;
+        this.transfers = transfers;
         this.monitor = monitor;
     }
 
@@ -99,28 +128,25 @@ final class Comparison {
             }
             return Wire.bytes(last::write);
         });
-        reception.on(Question.OBJECT, from -> {
-            reads.awaitNewest(WHAT);
-            ReplicatedStore.Saved whole = state.whole(Wire.readObject(from));
-            if (whole == null) {
-                throw Unanswered.notNow("it has not made all calls of the object");
-            }
-            return Wire.bytes(to -> Wire.write(whole, to));
-        });
     }
 
-    /** Does what is next. */
+    /** Takes the next step. */
     void goOn() {
         ReplicatedState.Sample sample = state.takeSample();
         if (sample != null) {
             begin(sample);
         }
-        if (!undecided.isEmpty()) {
+        if (undecided.isEmpty()) {
+            known.clear();
+        } else {
             List<Peer> peers = node.peers();
+            int before = known.size();
             peers.stream().filter(each -> !known.containsKey(each)).forEach(this::ask);
-            undecided.removeIf(each -> decide(each, peers.size()));
+            if (known.size() > before) {
+                undecided.removeIf(each -> decide(each, peers.size()));
+            }
         }
-        diverged.entrySet().removeIf(each -> mend(each.getKey(), each.getValue()));
+        diverged.entrySet().removeIf(each -> repair(each.getKey(), each.getValue()));
         if (node.leads()
                 && state.isUncompared()
                 && System.nanoTime() - comparedNanos >= settings.compareEvery().toNanos()) {
@@ -130,14 +156,21 @@ final class Comparison {
     }
 
     private void begin(ReplicatedState.Sample sample) {
-        Map<Member, StateHash> hashes = new HashMap<>();
-        sample.states().forEach((object, saved) -> hashes.put(object, ReplicaCheckpoints.hash(saved)));
-        indexBefore = own.index;
-        own = new Hashes(sample.index(), hashes);
+        state.awaitBacklogs(TimeUnit.SECONDS.toNanos(1));
+        ranked = sample.ranked();
         known.clear();
         undecided.clear();
-        undecided.addAll(hashes.keySet());
-        shorten(settings.snapshotEvery());
+        Map<Member, Vote> votes = new HashMap<>();
+        for (ObjectState.View each : sample.objects()) {
+            byte[] saved = compaction.stateOf(each);
+            if (saved != null && state.view(each.of()).revision() == each.revision()) {
+                StateHash hash = cache.computeIfAbsent(saved, any -> ReplicaCheckpoints.hash(saved));
+                votes.put(each.of().object(), new Vote(hash, ranked && each.executed(), ranked ? each.answered() : 0));
+                undecided.add(each.of());
+            }
+        }
+        indexBefore = own.index;
+        own = new Hashes(sample.index(), votes);
         comparedNanos = System.nanoTime();
     }
 
@@ -152,69 +185,47 @@ final class Comparison {
         }
     }
 
-    /** False if that takes more answers. */
-    private boolean decide(Member object, int members) {
-        StateHash here = Objects.requireNonNull(own.objects.get(object));
-        Map<Long, List<Peer>> votes = new LinkedHashMap<>();
+    /** Returns false if more answers could change the result. */
+    private boolean decide(ObjectState object, int members) {
+        StateHash here = Objects.requireNonNull(own.objects.get(object.object())).hash;
+        Map<Long, Map<Peer, Vote>> groups = new LinkedHashMap<>();
         known.forEach((peer, hashes) -> {
-            StateHash there = hashes.objects.get(object);
-            if (there != null && there.isComparableTo(here)) {
-                votes.computeIfAbsent(there.value(), any -> new ArrayList<>()).add(peer);
+            Vote vote = hashes.objects.get(object.object());
+            if (vote != null && vote.hash.isComparableTo(here)) {
+                groups.computeIfAbsent(vote.hash.value(), any -> new LinkedHashMap<>())
+                        .put(peer, vote);
             }
         });
-        List<Peer> right =
-                votes.values().stream().reduce(List.of(), (best, each) -> each.size() > best.size() ? each : best);
-        if (right.isEmpty() || (right.size() <= members / 2 && known.size() < members)) {
-            return false;
+        Map<Peer, Vote> winner = groups.values().stream().reduce(Map.of(), BinaryOperator.maxBy(PREFERRED));
+        boolean complete = known.size() >= members;
+        boolean majority = winner.size() > members / 2;
+        if (winner.isEmpty() || winner.equals(groups.get(here.value())) || (!majority && !complete)) {
+            return complete;
         }
-        if (right.size() <= members / 2
-                && votes.values().stream().mapToInt(List::size).sum() < members) {
-            if (votes.size() > 1) {
-                monitor.troubled(ClusterCode.CLUSTER_DIVERGENCE_UNRESOLVED.with(Calls.text(object), votes.values()));
-            }
-        } else if (!right.equals(votes.get(here.value()))) {
-            state.with(object, ObjectState::diverge);
-            diverged.put(object, right);
-            monitor.diverged(object, indexBefore, own.index);
+        if (!ranked && !majority && groups.values().stream().mapToInt(Map::size).sum() < members) {
+            monitor.troubled(ClusterCode.CLUSTER_DIVERGENCE_UNRESOLVED.with(
+                    Calls.text(object.object()),
+                    groups.values().stream().map(Map::keySet).toList()));
+            return true;
+        }
+        state.with(object, ObjectState::diverge);
+        if (object.repaired() != null) {
+            diverged.put(object, winner.keySet());
+            monitor.diverged(object.object(), indexBefore, own.index);
         }
         return true;
     }
 
-    private boolean mend(Member object, List<Peer> right) {
-        for (Peer each : right) {
-            if (adopt(object, each)) {
-                monitor.mended(object, each);
+    /** Returns false if it has to be tried again. */
+    private boolean repair(ObjectState object, Set<Peer> sources) {
+        for (Peer source : sources) {
+            if (object.repaired() != null
+                    && transfers.copy(List.of(object), List.of(source), each -> each.repaired() != null)
+                    && object.repaired() == null) {
+                monitor.mended(object.object(), source);
                 node.machine().saveSoon();
-                return true;
             }
         }
-        return false;
-    }
-
-    /** Of objects that this program has not constructed, takes the state of a member that has, in place of so many calls or more. */
-    void shorten(int calls) {
-        for (Member object : state.objects(each -> each.gathered() >= calls)) {
-            boolean unused =
-                    node.peers().stream().anyMatch(each -> !each.name().equals(settings.self()) && adopt(object, each));
-        }
-    }
-
-    private boolean adopt(Member object, Peer from) {
-        try {
-            if (!monitor.reaches(from)) {
-                return false;
-            }
-            byte[] answer =
-                    Connections.await(connections.ask(from, Question.OBJECT, to -> Wire.write(object, to), TRANSFER));
-            ReplicatedStore.Saved saved = Wire.read(answer, in -> Wire.readSaved(in, true));
-            if (!reads.await(() -> node.machine().place() >= saved.index())) {
-                return false;
-            }
-            AtomicBoolean adopted = new AtomicBoolean();
-            state.with(object, here -> adopted.set(here.adopt(saved)));
-            return adopted.get();
-        } catch (Unanswered away) {
-            return false;
-        }
+        return object.repaired() == null;
     }
 }

@@ -4,78 +4,213 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.ReplicatedStore;
-import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreLockedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The store that this program had when it was alone, or that was restored from a backup: what the group begins with. It is open only while it is read. Safe for use by several threads. */
+/**
+ * The store that this application had before it became a member, or that was restored from a backup. The cluster starts
+ * with its objects, and records their fingerprints. So data that was never imported is recognized, and a removed object
+ * is not imported again. The store is open only while it is used. Thread-safe.
+ */
 final class FormerStore {
-    /** How the files of a store in a folder end. */
+    /** The suffix of the log files of a folder store. */
     private static final String LOG = ".log";
 
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int FINGERPRINTS_PER_ENTRY = 100_000;
+    private static final int EXAMPLES = 5;
 
     private final ClusterSettings settings;
-
     private final Environment environment;
+    private final ReplicatedState state;
+    private final Monitor monitor;
+    private final Map<Member, Stored> objects = new ConcurrentHashMap<>();
 
-    /** For each, whether it can be read without its class. */
-    private final Map<Member, Boolean> objects;
+    /** The objects whose latest instance got its state from here. */
+    private final Set<Member> recovered = ConcurrentHashMap.newKeySet();
 
-    FormerStore(ClusterSettings settings, Environment environment) throws IOException {
+    private final long fingerprint;
+    private volatile boolean reconciled;
+
+    /**
+     * An object of the store.
+     *
+     * @param readable false if it has a journal that only its class can replay
+     * @param fingerprints more than one if a recovery has written a checkpoint since this member started
+     */
+    private record Stored(boolean readable, Set<Long> fingerprints) {}
+
+    FormerStore(ClusterSettings settings, Environment environment, ReplicatedState state, Monitor monitor)
+            throws IOException {
         this.settings = settings;
-
         this.environment = environment;
-        this.objects = new HashMap<>();
+        this.state = state;
+        this.monitor = monitor;
         try (Stream<Path> files = Files.list(settings.folderBefore())) {
             if (files.anyMatch(each -> each.toString().endsWith(LOG))) {
-                read(checkpoints -> objects.putAll(checkpoints.objects()));
+                read(checkpoints -> checkpoints
+                        .objects()
+                        .forEach((object, readable) -> objects.put(
+                                object,
+                                new Stored(
+                                        readable,
+                                        new CopyOnWriteArraySet<>(Set.of(checkpoints.fingerprint(object)))))));
             }
         }
+        this.fingerprint =
+                fingerprints(objects.keySet()).mapToLong(Long::longValue).sum();
+    }
+
+    void answer(Reception reception) {
+        reception.on(Question.FORMER, from -> Wire.bytes(to -> to.writeLong(fingerprint)));
     }
 
     boolean isEmpty() {
         return objects.isEmpty();
     }
 
-    /** Whether an object has a journal there, which its class has to run. */
-    boolean needsClass(Member object) {
-        return !objects.getOrDefault(object, true);
+    /** Recovers a new instance from here, if only its class can read the object and the cluster may still need it. */
+    void recover(Member object, Consumer<Store> recovery) {
+        Stored stored = objects.get(object);
+        if (stored == null || stored.readable || !canImport(object)) {
+            recovered.remove(object);
+            return;
+        }
+        with(recovery);
+        read(checkpoints -> stored.fingerprints.add(checkpoints.fingerprint(object)));
+        recovered.add(object);
+        reconciled = false;
     }
 
-    /** Has all objects appended to the log, or reserved for this member. */
+    boolean wasRecovered(Member object) {
+        return recovered.contains(object);
+    }
+
+    /** Returns whether the cluster lacks an object, and is to take it from here. */
+    boolean canImport(Member object) {
+        if (!objects.containsKey(object) || state.find(object) != null) {
+            return false;
+        }
+        return state.reservedFor(object) == null
+                ? !state.hasRemovals()
+                : isImported(object) || state.protocol() < Protocol.REMOVAL;
+    }
+
+    private boolean isImported(Member object) {
+        return settings.self().equals(state.reservedFor(object))
+                || fingerprints(List.of(object)).anyMatch(state::isImported);
+    }
+
+    /** Appends all objects to the log, or reserves them for this member. */
     void bringIn(Consumer<Command> log) {
         if (!isEmpty()) {
-            read(checkpoints -> objects.forEach((object, readable) -> {
-                if (readable) {
+            read(checkpoints -> objects.forEach((object, stored) -> {
+                if (stored.readable) {
                     Command.Found.of(object, checkpoints.read(object)).forEach(log);
                 } else {
                     log.accept(new Command.Reserve(object, settings.self()));
                 }
             }));
+            record(objects.keySet(), log);
         }
     }
 
-    /** Has what one object begins with appended to the log: what is here, or else what it holds. */
-    void bringIn(Replica replica, Consumer<Command> log) {
-        Member object = replica.member();
-        if (objects.getOrDefault(object, false)) {
+    /** Appends the first state of an object to the log: the one stored here, or else that of its instance. */
+    void create(Member object, byte[] initial, Consumer<Command> log) {
+        Stored stored = canImport(object) ? objects.get(object) : null;
+        if (stored != null && stored.readable) {
             read(checkpoints ->
                     Command.Found.of(object, checkpoints.read(object)).forEach(log));
         } else {
-            Command.Found.of(object, new ReplicatedStore.Saved(replica.save(), 0, List.of()))
+            Command.Found.of(object, new ReplicatedStore.Saved(initial, 0, List.of()))
                     .forEach(log);
+        }
+        if (stored != null) {
+            record(List.of(object), log);
+        }
+    }
+
+    boolean needsReconciling() {
+        return !reconciled && !isEmpty() && state.protocol() >= Protocol.REMOVAL;
+    }
+
+    /** Reports the objects that the cluster has not taken over. This member must have caught up. */
+    synchronized void reconcile(Consumer<Command> log) {
+        if (!needsReconciling()) {
+            return;
+        }
+        List<Member> imported = new ArrayList<>();
+        List<Member> unverified = new ArrayList<>();
+        List<Member> missing = new ArrayList<>();
+        for (Member each : objects.keySet()) {
+            if (isImported(each)) {
+                imported.add(each);
+            } else {
+                (state.hasUnrecordedImports() && isOriginal(each) ? unverified : missing).add(each);
+            }
+        }
+        report(ClusterCode.CLUSTER_IMPORT_UNVERIFIED, unverified);
+        report(ClusterCode.CLUSTER_DATA_NOT_IMPORTED, missing);
+        record(imported, log);
+        record(unverified, log);
+        reconciled = true;
+    }
+
+    private void report(ClusterCode code, List<Member> found) {
+        if (!found.isEmpty()) {
+            monitor.troubled(code.with(
+                    settings.folderBefore(),
+                    found.size(),
+                    found.stream().map(Calls::text).sorted().limit(EXAMPLES).toList()));
+        }
+    }
+
+    private void record(Collection<Member> imported, Consumer<Command> log) {
+        List<Long> all =
+                fingerprints(imported).filter(each -> !state.isImported(each)).toList();
+        for (int at = 0; at < all.size() && state.protocol() >= Protocol.REMOVAL; at += FINGERPRINTS_PER_ENTRY) {
+            log.accept(new Command.Imported(all.subList(at, Math.min(all.size(), at + FINGERPRINTS_PER_ENTRY))));
+        }
+    }
+
+    private Stream<Long> fingerprints(Collection<Member> of) {
+        return of.stream().map(objects::get).filter(Objects::nonNull).flatMap(each -> each.fingerprints.stream());
+    }
+
+    private boolean isOriginal(Member object) {
+        synchronized (state) {
+            ObjectState known = state.find(object);
+            return known == null ? state.reservedFor(object) != null : known.isOriginal();
+        }
+    }
+
+    /** Erases the objects that the cluster has imported and removed since. */
+    void eraseRemoved() {
+        List<Member> removed;
+        synchronized (state) {
+            removed = objects.keySet().stream()
+                    .filter(each -> isImported(each) && !isOriginal(each))
+                    .toList();
+        }
+        if (!removed.isEmpty()) {
+            read(checkpoints -> checkpoints.delete(removed));
+            removed.forEach(objects::remove);
         }
     }
 
@@ -88,7 +223,7 @@ final class FormerStore {
         });
     }
 
-    synchronized void with(Consumer<Store> task) {
+    private synchronized void with(Consumer<Store> task) {
         try (Store store = open()) {
             task.accept(store);
         }

@@ -106,7 +106,7 @@ final class Machine extends BaseStateMachine {
         advance();
     }
 
-    /** The log is cut off right behind a snapshot, so that has to be safe under its name before this returns. */
+    /** Writes a durable snapshot. Returns no index, up to which Ratis would purge: {@link Snapshots} does that. */
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex last = getLastAppliedTermIndex();
@@ -122,7 +122,7 @@ final class Machine extends BaseStateMachine {
         room.set(Math.max(UNSAVED_BYTES, Files.size(file)));
         savedPlace = state.place(last.getIndex());
         SingleFileSnapshotInfo unused = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
-        return last.getIndex();
+        return RaftLog.INVALID_LOG_INDEX;
     }
 
     @Override

@@ -113,8 +113,7 @@ final class Node implements AutoCloseable {
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(as.id()))
                 .setStateMachineRegistry(any -> with)
-                .setProperties(RatisSettings.of(
-                        settings.folder(), settings.bind(), settings.leaderTimeout(), settings.snapshotEvery()))
+                .setProperties(RatisSettings.of(settings.folder(), settings.bind(), settings.leaderTimeout()))
                 .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();

@@ -8,223 +8,366 @@ import dev.reknit.runtime.store.SharedStore.Member;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this member knows of one object: a saved state, the calls since then, and the object itself while the program has it. So an object that nobody has constructed here
- * costs no more than its calls, and one that cannot go on can be made anew. For whoever has the monitor of the {@link ReplicatedState}; any thread may ask how it stands.
+ * This member's copy of one object: an encoded state, the calls since then, and the application's instance if there is
+ * one. Without an instance the object is <i>passive</i>, and {@link Compaction} folds its calls into the state. Guarded
+ * by the monitor of the {@link ReplicatedState}, except for the volatile fields.
  */
 final class ObjectState {
+    /** Larger states are encoded only for snapshots and comparisons. */
+    private static final int SMALL_BYTES = 64 << 10;
+
     private final Member object;
     private final ReplicatedState.Listener listener;
-    private final List<TimedCall> later;
+    private final ArrayList<TimedCall> later;
+    private final boolean original;
     private byte[] saved;
 
-    /** The last call that is in {@link #saved}. */
+    /** The place of the last call in {@link #saved}. */
     private long savedIndex;
 
-    private @Nullable Replica replica;
+    /** Rises when the history is rewritten, which invalidates states computed from it. */
+    private int revision;
+
+    private boolean saveFailed;
+    private boolean standInFailed;
+    private @Nullable LiveReplica live;
     private volatile @Nullable Stuck stuck;
 
-    /** Completes when it has the state of the others again; null unless it has diverged. */
-    private volatile @Nullable CompletableFuture<Boolean> mended;
+    /** Completes when it is repaired; null unless it has diverged. */
+    private volatile @Nullable CompletableFuture<Boolean> repaired;
 
-    /** The calls since the last snapshot, and when the first was made. */
+    private volatile boolean unconfirmed;
+
+    /** The place of the last call that an instance of the application executed here as it arrived. */
+    private long executed = -1;
+
+    private long answered;
+
+    /** The number of calls since the last snapshot, and the time of the first. */
     private long calls;
 
     private long firstNanos;
 
     /**
-     * Why an object does not go on.
+     * The reason why an object has stopped.
      *
-     * @param index of the call that it cannot make; 0 if it cannot take its state
+     * @param index of the call that it cannot apply; 0 if it cannot load its state
      */
     record Stuck(Member object, long index, RuntimeException why) {
         @Override
         public String toString() {
-            return Calls.text(object)
-                    + " does not go on in this member. If others have a newer version of the program, update this one. It cannot "
-                    + (index == 0 ? "read the state" : "make the call of entry " + index) + " (" + why.getMessage()
-                    + ")"
-                    + (index == 0 ? "" : ". Only if no member can: reknit cluster PID skip " + index);
+            return Calls.text(object) + " has stopped on this member, which cannot "
+                    + (index == 0 ? "read the state" : "apply the call of entry " + index) + " (" + why.getMessage()
+                    + "). If other members run a newer version of the application, update this one"
+                    + (index == 0 ? "" : ". Only if no member can apply it: reknit cluster PID skip " + index);
         }
     }
 
-    ObjectState(Member object, Saved from, ReplicatedState.Listener listener) {
+    /**
+     * The object at one place of the log, for use without the monitor.
+     *
+     * @param executed whether an instance of the application executed its last call here
+     * @param answered ranks the members by who last gave a result to a caller
+     */
+    record View(ObjectState of, Saved saved, int revision, boolean executed, long answered) {}
+
+    ObjectState(Member object, Saved from, boolean original, ReplicatedState.Listener listener) {
         this.object = object;
         this.listener = listener;
+        this.original = original;
         this.saved = from.state();
         this.savedIndex = from.index();
         this.later = new ArrayList<>(from.later());
     }
 
-    /** The object; null if the program has none. */
-    @Nullable
-    Replica replica() {
-        return replica;
+    Member object() {
+        return object;
     }
 
-    /** Null if it goes on. */
+    /** Returns whether it is certain that no object with its key was removed before it. */
+    boolean isOriginal() {
+        return original;
+    }
+
+    /** Returns null unless it has stopped. */
     @Nullable
     Stuck stuck() {
         return stuck;
     }
 
-    /** What to wait for while it has diverged; else null. */
+    /** Returns the repair to wait for; null unless it has diverged. */
     @Nullable
-    CompletableFuture<Boolean> mended() {
-        return mended;
+    CompletableFuture<Boolean> repaired() {
+        return repaired;
     }
 
-    /** The program has constructed the object, which gets all that is known. */
-    void join(Replica constructed) {
-        replica = constructed;
-        load();
+    /**
+     * Returns whether it has calls from a snapshot, and the other members were not yet asked for their result. The
+     * application's code may have changed since those calls returned.
+     */
+    boolean isUnconfirmed() {
+        return unconfirmed;
     }
 
-    /** The program has given it up. */
-    void leave() {
-        save(false);
-        replica = null;
+    void unconfirmed(boolean value) {
+        unconfirmed = value;
+    }
+
+    // ---- the application's instance
+
+    boolean isPassive() {
+        return live == null || live.get() == null;
+    }
+
+    void attach(LiveReplica constructed) {
+        live = constructed;
+        reload();
+    }
+
+    /** The caller holds the instance's lock, and has drained its backlog. */
+    void detach() {
+        save();
+        live = null;
         stuck = null;
     }
 
-    private void load() {
-        Replica there = replica;
-        if (there != null) {
-            there.exclusively(() -> {
-                long index = 0;
-                try {
-                    there.load(saved);
-                    for (TimedCall each : later) {
-                        index = each.index();
-                        Outcome unused = there.make(each.call(), each.millis());
-                    }
-                    stuck = null;
-                } catch (RuntimeException impossible) {
-                    stop(index, impossible);
+    /** Loads the instance from the state and the calls. */
+    void reload() {
+        LiveReplica instance = live;
+        long upTo = lastIndex();
+        if (instance != null) {
+            instance.submit(replica -> load(instance, replica, upTo));
+        }
+    }
+
+    private void load(LiveReplica instance, Replica replica, long upTo) {
+        long index = 0;
+        instance.pin();
+        try {
+            instance.load(replica, saved);
+            for (TimedCall each : later) {
+                index = each.index();
+                if (index <= upTo) {
+                    Outcome unused = replica.make(each.call(), each.millis());
+                }
+            }
+            stuck = null;
+            if (later.isEmpty()) {
+                instance.unpin();
+            }
+        } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
+            stop(index, failure);
+        }
+    }
+
+    private void stop(long index, Throwable why) {
+        Stuck stopped = new Stuck(object, index, unchecked(why));
+        stuck = stopped;
+        listener.stopped(stopped);
+    }
+
+    private static RuntimeException unchecked(Throwable failure) {
+        return failure instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(failure);
+    }
+
+    /** Discards writes that no call has made, and returns whether the instance can be used. */
+    private boolean prepare(LiveReplica instance, Replica replica, long upTo) {
+        if (stuck == null && replica.isSpoiled()) {
+            load(instance, replica, upTo);
+        }
+        return stuck == null && repaired == null;
+    }
+
+    /** Records a call. If there is an instance, executes it now or later; {@code done} gets null if it cannot. */
+    void apply(TimedCall call, BiConsumer<Replica, @Nullable Outcome> done) {
+        long before = lastIndex();
+        later.add(call);
+        if (calls++ == 0) {
+            firstNanos = System.nanoTime();
+        }
+        LiveReplica instance = live;
+        if (instance != null) {
+            instance.submit(replica -> {
+                boolean ready = prepare(instance, replica, before);
+                instance.pin();
+                done.accept(replica, ready ? execute(replica, call) : null);
+            });
+        }
+    }
+
+    private @Nullable Outcome execute(Replica replica, TimedCall call) {
+        try {
+            executed = call.index();
+            return replica.make(call.call(), call.millis());
+        } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
+            stop(call.index(), failure);
+            return null;
+        }
+    }
+
+    /** Notes that this member returned a result. A caller that got its own member's ignores the leader's. */
+    void answered(long place, boolean toOwnCaller) {
+        answered = 2 * place + (toOwnCaller ? 1 : 0);
+    }
+
+    /** Replaces the calls by the state of the instance, as soon as its lock is free. */
+    void save() {
+        if (hasCalls()) {
+            save(any -> {});
+        }
+    }
+
+    /** Does so even if there were no calls, and passes on the result unless that fails. */
+    void save(Consumer<View> then) {
+        LiveReplica instance = live;
+        long upTo = lastIndex();
+        if (instance != null) {
+            instance.submit(replica -> {
+                if (prepare(instance, replica, upTo) && encode(replica, upTo)) {
+                    instance.unpin();
+                    then.accept(new View(this, state(), revision, executed == upTo, answered));
                 }
             });
         }
     }
 
-    private void stop(long index, RuntimeException why) {
-        Stuck stopped = new Stuck(object, index, why);
-        stuck = stopped;
-        listener.stopped(stopped);
-    }
-
-    /** The object with all calls and nothing else; null if there is none that goes on. */
-    @Nullable
-    Replica sound() {
-        if (replica != null && stuck == null && replica.isSpoiled()) {
-            load();
-        }
-        return stuck == null && mended == null ? replica : null;
-    }
-
-    /** Makes a call; null if nobody can tell here what becomes of it. */
-    @Nullable
-    Outcome make(TimedCall call) {
-        Replica there = sound();
-        later.add(call);
-        if (calls++ == 0) {
-            firstNanos = System.nanoTime();
-        }
+    private boolean encode(Replica replica, long upTo) {
         try {
-            return there == null ? null : there.make(call.call(), call.millis());
-        } catch (RuntimeException impossible) {
-            stop(call.index(), impossible);
-            return null;
+            byte[] state = replica.save();
+            if (replica.isSpoiled()) {
+                return false;
+            }
+            replace(state, upTo);
+            return true;
+        } catch (RuntimeException | VirtualMachineError failure) {
+            saveFailed = true;
+            listener.unsaved(object, unchecked(failure));
+            return false;
         }
     }
 
-    /** Whether it has the call of an entry, and has not made it. */
+    // ---- the history
+
+    private long lastIndex() {
+        return later.isEmpty() ? savedIndex : later.get(later.size() - 1).index();
+    }
+
+    private void replace(byte[] state, long index) {
+        saved = Arrays.equals(saved, state) ? saved : state; // Hashes are cached by the array.
+        savedIndex = index;
+        later.removeIf(each -> each.index() <= index);
+        later.trimToSize();
+        saveFailed = false;
+        standInFailed = false;
+    }
+
+    boolean hasCalls() {
+        return !later.isEmpty();
+    }
+
+    /** Returns whether it is worth folding its calls into the state before a snapshot is due. */
+    boolean isCheapToSave() {
+        return saved.length <= SMALL_BYTES && !saveFailed && (live == null || !live.isBusy());
+    }
+
+    /** Returns whether it has calls that no instance will fold into the state. */
+    boolean needsCompaction() {
+        return hasCalls() && isPassive() && repaired == null;
+    }
+
+    boolean hasStandInFailed() {
+        return standInFailed;
+    }
+
+    /** Takes the state that a stand-in has computed from a view; null if it could not. */
+    void compacted(View from, @Nullable Saved result) {
+        if (from.revision != revision || !needsCompaction()) {
+            return;
+        }
+        if (result == null) {
+            standInFailed = true;
+        } else if (result.index() >= savedIndex) {
+            replace(result.state(), result.index());
+        }
+    }
+
+    /** Returns whether it has the call of an entry, and has not executed it. */
     boolean hasUnmade(long index) {
         Stuck stopped = stuck;
-        return (replica == null || (stopped != null && stopped.index == index))
+        return (isPassive() || (stopped != null && stopped.index == index))
                 && later.stream().anyMatch(each -> each.index() == index);
     }
 
-    /** Gives up the call of an entry; false if it has none. */
+    /** Drops the call of an entry; returns false if it has none. */
     boolean skip(long index) {
         boolean had = later.removeIf(each -> each.index() == index);
         if (had) {
-            load();
+            revision++;
+            standInFailed = false;
+            reload();
         }
         return had;
     }
 
-    /** It makes no call until it {@linkplain #adopt adopts} the state of another member. */
+    /** Stops executing calls until it is repaired. */
     void diverge() {
-        if (mended == null) {
-            mended = new CompletableFuture<>();
+        if (repaired == null) {
+            repaired = new CompletableFuture<>();
         }
     }
 
-    /** Goes on from the state of another member, unless that is older than what is saved here. This member has to have the log up to there. */
+    /** Continues from another member's state, whose calls this member has applied. Returns false if it cannot now. */
     boolean adopt(Saved other) {
-        if (other.index() < savedIndex) {
+        if (other.index() < savedIndex || (live != null && live.isBusy())) {
             return false;
         }
-        saved = other.state();
-        savedIndex = other.index();
-        later.removeIf(each -> each.index() <= other.index());
-        load();
+        replace(other.state(), other.index());
+        revision++;
+        executed = -1;
+        answered = 0;
+        unconfirmed = false;
+        reload();
         endDivergence();
         return true;
     }
 
-    /** Those who wait for that look again. */
+    /** Wakes the callers that wait for a repair. */
     void endDivergence() {
-        CompletableFuture<Boolean> awaited = mended;
-        mended = null;
+        CompletableFuture<Boolean> awaited = repaired;
+        repaired = null;
         if (awaited != null) {
             awaited.complete(true);
         }
     }
 
-    /** How many calls wait for the program to construct the object. */
-    int gathered() {
-        return replica == null ? later.size() : 0;
-    }
-
-    /** Whether its class asks for a snapshot. */
+    /** Returns whether its class asks for a snapshot. */
     boolean isDue() {
+        Replica replica = live == null ? null : live.get();
         return calls > 0 && replica != null && replica.isDue(calls, System.nanoTime() - firstNanos);
     }
 
-    /**
-     * Takes up what the object holds now, in place of the calls; false if that was not done.
-     *
-     * @param always also if there was no call
-     */
-    boolean save(boolean always) {
-        Replica there = sound();
-        if (there == null || (later.isEmpty() && !always)) {
-            return false;
-        }
-        try {
-            byte[] now = there.save();
-            if (there.isSpoiled()) {
-                return false;
-            }
-            saved = now;
-        } catch (RuntimeException refused) {
-            listener.unsaved(object, refused);
-            return false;
-        }
-        savedIndex = later.isEmpty() ? savedIndex : later.get(later.size() - 1).index();
-        later.clear();
-        return true;
+    /** Returns the encoded state without the calls since then. */
+    Saved state() {
+        return new Saved(saved, savedIndex, List.of());
     }
 
-    /** All that is known, with as few calls as possible. */
+    View view() {
+        Saved all = new Saved(saved, savedIndex, List.copyOf(later));
+        return new View(this, all, revision, executed == lastIndex(), answered);
+    }
+
+    /** Returns the whole object, with as few calls as possible. */
     Saved saved() {
-        save(false);
-        return new Saved(saved, savedIndex, List.copyOf(later));
+        save();
+        return view().saved;
     }
 
     /** Writes it into a snapshot. */

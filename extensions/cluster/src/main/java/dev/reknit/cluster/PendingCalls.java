@@ -79,12 +79,10 @@ final class PendingCalls implements ReplicatedState.Listener {
     @Override
     public boolean made(Call call, Outcome outcome, @Nullable Replica replica) {
         Pending known = call.process().equals(process) ? waiting.get(call.number()) : null;
-        if (known != null) {
-            Object result = outcome.result();
-            known.made.complete(
-                    new Made(outcome, replica == null || OrderedCalls.isValue(result) ? null : replica.encode(result)));
-        }
-        return known != null;
+        Object result = outcome.result();
+        return known != null
+                && known.made.complete(new Made(
+                        outcome, replica == null || OrderedCalls.isValue(result) ? null : replica.encode(result)));
     }
 
     @Override

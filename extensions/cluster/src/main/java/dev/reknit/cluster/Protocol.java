@@ -15,7 +15,10 @@ final class Protocol {
     /** Each call carries a secret from which its UUIDs are derived. */
     static final int UUID_SECRETS = 1;
 
-    static final int NEWEST = UUID_SECRETS;
+    /** Objects can be removed, imports are recorded, and comparisons include passive objects. */
+    static final int REMOVAL = 2;
+
+    static final int NEWEST = REMOVAL;
 
     private final Node node;
     private final ReplicatedState state;

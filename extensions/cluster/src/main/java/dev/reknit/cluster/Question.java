@@ -23,8 +23,16 @@ enum Question {
     LEAD,
     /** The hashes of its objects at an entry. */
     HASHES,
-    /** The state of an object. */
+    /** The state of one object; older releases know no {@link #STATES}. */
     OBJECT,
+    /** The states of several objects. */
+    STATES,
+    /** Its time of day. */
+    CLOCK,
+    /** The fingerprint of its {@link FormerStore}. */
+    FORMER,
+    /** It is to finish the last {@link Erasure}. */
+    ERASE,
     /** Refused unless it has the call of an entry, and has not made it. */
     UNMADE;
 

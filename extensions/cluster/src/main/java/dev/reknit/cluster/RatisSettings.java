@@ -18,6 +18,9 @@ final class RatisSettings {
     /** The longest entry of the log, with what Ratis adds to it. */
     static final int MOST_BYTES = 4 << 20;
 
+    /** The log is purged and erased by whole segments. */
+    static final int SEGMENT_BYTES = 1 << 20;
+
     /** A member that has just started has nobody to wait for. */
     private static final long FIRST_MILLIS = 1_000;
 
@@ -27,7 +30,7 @@ final class RatisSettings {
         return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
     }
 
-    static RaftProperties of(Path folder, InetSocketAddress bind, Duration leaderTimeout, int snapshotEvery) {
+    static RaftProperties of(Path folder, InetSocketAddress bind, Duration leaderTimeout) {
         RaftProperties to = new RaftProperties();
         RaftConfigKeys.Rpc.setType(to, SupportedRpcType.GRPC);
         RaftServerConfigKeys.setStorageDir(to, List.of(folder.toFile()));
@@ -36,7 +39,7 @@ final class RatisSettings {
         // The first member is alone until it has admitted the others. Calls wait for that.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(to, true);
         log(to);
-        snapshots(to, snapshotEvery);
+        snapshots(to);
         times(to, leaderTimeout.toMillis());
         return to;
     }
@@ -50,21 +53,18 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(to, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(to, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(to, false);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(to, SizeInBytes.valueOf("8MB"));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(to, SizeInBytes.valueOf(SEGMENT_BYTES));
         RaftServerConfigKeys.Log.setPreallocatedSize(to, SizeInBytes.valueOf("1MB"));
     }
 
-    private static void snapshots(RaftProperties to, int every) {
+    private static void snapshots(RaftProperties to) {
+        // Snapshots decides when one is due. Ratis writes one when it stops.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(to, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(to, every);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(to, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(to, 2);
         // Else one that is asked for is not written within a thousand entries of the last.
         RaftServerConfigKeys.Snapshot.setCreationGap(to, 1);
-        // Otherwise a member that is away for good keeps the log growing. Those that come back soon are served from the
-        // log.
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(to, true);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(to, every);
-        RaftServerConfigKeys.Log.setPurgeGap(to, every);
+        RaftServerConfigKeys.Log.setPurgeGap(to, 1);
     }
 
     private static void times(RaftProperties to, long leaderMillis) {

@@ -40,6 +40,11 @@ final class Reads {
         seen.accumulateAndGet(index, Math::max);
     }
 
+    /** Returns the last entry whose effect this process may have seen. */
+    long seen() {
+        return Math.max(seen.get(), node.machine().applied().getIndex());
+    }
+
     /** Waits for the calls of this program, and for those of others that are older than {@code maxReadAge}. */
     void awaitRecent(String method) {
         if (youngNanos - System.nanoTime() > 0) {

@@ -19,27 +19,38 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log amounts to: all objects, the calls that were made, the leases, and the time. The same for all members that are at the same place in the log. Safe for use by several threads; one
- * thread {@linkplain #apply applies} the entries. What is not synchronized answers also while a call runs.
+ * The state machine: all objects, the calls already applied, the leases and the time. It is the same on all members at
+ * the same log index. Thread-safe; one thread {@linkplain #apply applies} the entries. Methods that are not synchronized
+ * also answer while a call runs.
  *
- * <p>Calls are known by their <i>place</i>: the index that their entry would have if no calls had ever shared one. Objects, messages and operators know no other index, so one call
- * of a batch can be given up.
+ * <p>A call is identified by its <i>place</i>: the index that its entry would have without batching. Objects, messages
+ * and operators use only places, so one call of a batch can be skipped.
  */
 final class ReplicatedState {
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
+
+    /** Written before {@link Protocol#REMOVAL}. */
+    private static final int WITHOUT_REMOVAL = 4;
 
     /** Written until the protocol is upgraded, so that older members can be sent a snapshot. */
     private static final int WITHOUT_PROTOCOL = 3;
@@ -57,10 +68,28 @@ final class ReplicatedState {
     private final Map<UUID, TreeMap<Integer, byte[]>> offered = new LinkedHashMap<>();
 
     /** Objects that are still in the former store of a member, with its name. */
-    private final Map<Member, String> reserved = new HashMap<>();
+    private final Map<Member, String> reserved = new ConcurrentHashMap<>();
 
-    /** Objects of this process that the others do not know yet. */
-    private final Map<Member, Replica> unknown = new HashMap<>();
+    /** The application's instances, including those of objects that do not exist. */
+    private final Map<Member, LiveReplica> live = new ConcurrentHashMap<>();
+
+    /** The objects that were called since the last snapshot, or have calls in it. */
+    private final Set<ObjectState> changed = new LinkedHashSet<>();
+
+    /** The sorted keys of the names that were paged through. */
+    private final Map<String, NavigableSet<String>> keys = new HashMap<>();
+
+    /** The fingerprints of the objects imported from former stores. They outlive removal, and reveal no key. */
+    private final Set<Long> imports = new HashSet<>();
+
+    /** Whether the cluster had objects before it recorded imports. */
+    private boolean unrecordedImports;
+
+    private volatile boolean hasRemovals;
+    private volatile long erasedAt;
+    private final AtomicInteger generation = new AtomicInteger();
+    private boolean snapshotHasCalls;
+    private volatile Runnable beforeSnapshot = () -> {};
 
     /** The names of all who are members, or have been. */
     private volatile Set<String> admitted = Set.of();
@@ -76,16 +105,21 @@ final class ReplicatedState {
     private @Nullable Sample sample;
     private volatile boolean uncompared;
 
-    /** The states that the objects of this process had at an entry. */
-    record Sample(long index, Map<Member, byte[]> states) {}
+    /** The objects at an entry. One whose lock is held is added when it is free. */
+    record Sample(long index, boolean ranked, Queue<ObjectState.View> objects) {}
 
-    /** Is told what happens, before the next entry is applied. */
+    /** The outcome of a call that a removal has overtaken. */
+    static final class ObjectRemoved extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** Is notified with the monitor held. */
     interface Listener {
         /**
          * A call was made, or never will be.
          *
          * @param replica that has made it; null if the outcome is a failure that no body threw
-         * @return whether its caller is in this process
+         * @return whether a caller in this process gets this outcome
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);
 
@@ -119,7 +153,7 @@ final class ReplicatedState {
         } else if (command instanceof Command.Batch batch) {
             result = make(index, batch, answered);
         } else if (command instanceof Found found) {
-            found(found);
+            found(found, place(index));
         } else if (command instanceof Command.Reserve reserve) {
             reserved.put(reserve.object(), reserve.member());
         } else if (command instanceof Command.Skip skip) {
@@ -130,8 +164,15 @@ final class ReplicatedState {
         } else if (command instanceof Command.Hold hold) {
             leases.hold(hold, index);
         } else if (command instanceof Command.Upgrade upgrade) {
+            if (protocol < Protocol.REMOVAL) {
+                unrecordedImports = !objects.isEmpty() || !reserved.isEmpty();
+            }
             protocol = Math.max(protocol, upgrade.protocol());
-        } else {
+        } else if (command instanceof Command.Remove remove) {
+            remove(remove, index);
+        } else if (command instanceof Command.Imported imported) {
+            imports.addAll(imported.fingerprints());
+        } else if (command instanceof Command.Compare) {
             sample(place(index));
         }
         return new Answer(index, result == null ? Wire.NOTHING : result);
@@ -148,8 +189,12 @@ final class ReplicatedState {
     }
 
     private byte @Nullable [] make(long place, Call call, boolean answered) {
-        ObjectState object = objects.get(call.object()); // Whoever sends a call has seen that it is there.
-        if (!sessions.add(call.process(), call.number()) || object == null) {
+        if (!sessions.add(call.process(), call.number())) {
+            return null;
+        }
+        ObjectState object = objects.get(call.object());
+        if (object == null) {
+            fail(call, new ObjectRemoved());
             return null;
         }
         advance(call.millis());
@@ -164,17 +209,22 @@ final class ReplicatedState {
                 return null;
             }
         }
-        Outcome outcome = object.make(new TimedCall(place, millis, call.call()));
-        Replica replica = object.replica();
-        if (outcome != null && replica != null) {
-            boolean isOwn = listener.made(call, outcome, replica);
-            return answered && !isOwn && outcome.failure() == null ? replica.encode(outcome.result()) : null;
-        }
-        ObjectState.Stuck stuck = object.stuck();
-        if (stuck != null) {
-            fail(call, new OutcomeUnknownException("The call is in the log, but " + stuck, stuck.why()));
-        }
-        return null;
+        changed.add(object);
+        byte[] @Nullable [] result = {null}; // Stays null if the call is queued; the caller's member computes its own.
+        object.apply(new TimedCall(place, millis, call.call()), (replica, outcome) -> {
+            ObjectState.Stuck stuck = object.stuck();
+            if (outcome == null) {
+                if (stuck != null) {
+                    fail(call, new OutcomeUnknownException("The call is in the log, but " + stuck, stuck.why()));
+                }
+            } else if (listener.made(call, outcome, replica)) {
+                object.answered(place, true);
+            } else if (answered && outcome.failure() == null) {
+                object.answered(place, false);
+                result[0] = replica.encode(outcome.result());
+            }
+        });
+        return result[0];
     }
 
     private void advance(long to) {
@@ -185,7 +235,7 @@ final class ReplicatedState {
         boolean unused = listener.made(call, new Outcome(null, why), null);
     }
 
-    private void found(Found found) {
+    private void found(Found found, long place) {
         if (objects.containsKey(found.object())) {
             offered.remove(found.founding());
             return;
@@ -196,23 +246,55 @@ final class ReplicatedState {
             return;
         }
         offered.remove(found.founding());
-        reserved.remove(found.object());
         ByteBuffer whole = ByteBuffer.allocate(
                 parts.values().stream().mapToInt(each -> each.length).sum());
         parts.values().forEach(whole::put);
         Saved saved = found.withCalls()
                 ? Wire.read(whole.array(), from -> Wire.readSaved(from, true))
-                : new Saved(whole.array(), 0, List.of());
-        objects.put(found.object(), begin(found.object(), saved));
+                : new Saved(whole.array(), hasRemovals ? place : 0, List.of()); // Later than any removed namesake.
+        boolean original = !hasRemovals || reserved.containsKey(found.object());
+        objects.put(found.object(), begin(new ObjectState(found.object(), saved, original, listener)));
+        reserved.remove(found.object());
+        updateKeys(found.object());
     }
 
-    private ObjectState begin(Member object, Saved saved) {
-        ObjectState begun = new ObjectState(object, saved, listener);
-        Replica here = unknown.remove(object);
-        if (here != null) {
-            begun.join(here);
+    private ObjectState begin(ObjectState object) {
+        if (object.hasCalls()) {
+            changed.add(object);
         }
-        return begun;
+        LiveReplica instance = live.get(object.object());
+        if (instance != null) {
+            object.attach(instance);
+        }
+        return object;
+    }
+
+    private void remove(Command.Remove remove, long index) {
+        if (!sessions.add(remove.process(), remove.number())) {
+            return;
+        }
+        hasRemovals = true;
+        for (Member each : remove.objects()) {
+            reserved.remove(each);
+            ObjectState removed = objects.remove(each);
+            updateKeys(each);
+            if (removed != null) {
+                changed.remove(removed);
+                removed.endDivergence();
+            }
+            LiveReplica instance = live.get(each);
+            Replica replica = replica(each);
+            if (instance != null && replica != null) {
+                instance.submit(any -> instance.unpin());
+                if (instance.wasUsedBefore(index) && !replica.outlivesRemoval()) {
+                    close(replica);
+                }
+            }
+        }
+        if (remove.erase()) {
+            offered.clear();
+            erasedAt = index;
+        }
     }
 
     private void skip(long index) {
@@ -224,13 +306,15 @@ final class ReplicatedState {
     }
 
     private void sample(long index) {
-        Map<Member, byte[]> states = new HashMap<>();
-        objects.forEach((object, state) -> {
-            if (state.save(true)) {
-                states.put(object, state.saved().state());
+        Sample taken = new Sample(index, protocol >= Protocol.REMOVAL, new ConcurrentLinkedQueue<>());
+        for (ObjectState each : objects.values()) {
+            if (!each.isPassive()) {
+                each.save(taken.objects::add);
+            } else if (taken.ranked && each.repaired() == null) {
+                taken.objects.add(each.view());
             }
-        });
-        sample = new Sample(index, states);
+        }
+        sample = taken;
         uncompared = false;
     }
 
@@ -267,6 +351,33 @@ final class ReplicatedState {
         return millis != 0;
     }
 
+    /** Returns the time of the last call. */
+    long millis() {
+        return millis;
+    }
+
+    /** Returns the index of the last erasure; 0 if there was none. */
+    long erasedAt() {
+        return erasedAt;
+    }
+
+    boolean hasRemovals() {
+        return hasRemovals;
+    }
+
+    synchronized boolean isImported(long fingerprint) {
+        return imports.contains(fingerprint);
+    }
+
+    synchronized boolean hasUnrecordedImports() {
+        return unrecordedImports;
+    }
+
+    /** Returns a number that changes when the whole state is replaced, possibly by an earlier one. */
+    int generation() {
+        return generation.get();
+    }
+
     /** Whether there were calls since the last sample. */
     boolean isUncompared() {
         return uncompared;
@@ -296,7 +407,7 @@ final class ReplicatedState {
             ObjectState.Stuck stuck = state.stuck();
             if (stuck != null) {
                 all.add(stuck.toString());
-            } else if (state.mended() != null) {
+            } else if (state.repaired() != null) {
                 all.add(Calls.text(object) + " has diverged, and waits for the state of another member");
             }
         });
@@ -304,13 +415,13 @@ final class ReplicatedState {
     }
 
     /** The member in whose former store an object is; null if there is none. */
-    synchronized @Nullable String reservedFor(Member object) {
+    @Nullable
+    String reservedFor(Member object) {
         return reserved.get(object);
     }
 
-    /** The objects of this process that the others do not know yet. */
-    synchronized List<Replica> unknown() {
-        return List.copyOf(unknown.values());
+    boolean exists(Member object) {
+        return reserved.containsKey(object) || objects.containsKey(object);
     }
 
     synchronized List<Member> objects() {
@@ -319,11 +430,28 @@ final class ReplicatedState {
                 .toList();
     }
 
-    synchronized List<Member> objects(Predicate<ObjectState> which) {
-        return objects.entrySet().stream()
-                .filter(each -> which.test(each.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    /** Returns one page of the keys with a name. The first page builds the index. */
+    synchronized List<String> keys(String name, @Nullable String after, int limit) {
+        NavigableSet<String> sorted = keys.computeIfAbsent(
+                name,
+                any -> objects().stream()
+                        .filter(each -> each.name().equals(name) && each.key() != null)
+                        .map(Member::key)
+                        .collect(Collectors.toCollection(TreeSet::new)));
+        return (after == null ? sorted : sorted.tailSet(after, false))
+                .stream().limit(limit).toList();
+    }
+
+    private void updateKeys(Member object) {
+        Set<String> sorted = keys.get(object.name());
+        if (sorted != null && object.key() != null) {
+            boolean unused = exists(object) ? sorted.add(object.key()) : sorted.remove(object.key());
+        }
+    }
+
+    /** Selects among the objects that were called since the last snapshot, or have calls in it. */
+    synchronized List<ObjectState> changed(Predicate<ObjectState> which) {
+        return changed.stream().filter(which).toList();
     }
 
     /** All objects at one entry. */
@@ -333,55 +461,128 @@ final class ReplicatedState {
         return all;
     }
 
-    /** What an object holds after all its calls; null if this member cannot tell. */
-    synchronized @Nullable Saved whole(Member object) {
+    /** Returns an object for another member; null if this member's copy is in doubt. */
+    synchronized @Nullable Saved transferable(Member object) {
         ObjectState known = objects.get(object);
-        Saved saved = known == null || known.mended() != null ? null : known.saved();
-        return saved != null && saved.later().isEmpty() ? saved : null;
+        return known == null || known.repaired() != null || known.isUnconfirmed() ? null : known.saved();
     }
 
-    // ---- the objects of this process
+    synchronized ObjectState.View view(ObjectState object) {
+        return object.view();
+    }
+
+    /** Runs a task between two entries, unless the object was removed or replaced. */
+    synchronized void with(@Nullable ObjectState object, Consumer<ObjectState> task) {
+        if (object != null && objects.get(object.object()) == object) {
+            task.accept(object);
+        }
+    }
+
+    /** Tests an object between two entries; returns false if it was removed or replaced. */
+    synchronized boolean test(ObjectState object, Predicate<ObjectState> condition) {
+        return objects.get(object.object()) == object && condition.test(object);
+    }
+
+    /** Runs a task between two entries, unless an object exists. */
+    synchronized void ifAbsent(Member object, Runnable task) {
+        if (!objects.containsKey(object)) {
+            task.run();
+        }
+    }
+
+    // ---- the application's instances
+
+    @Nullable
+    LiveReplica live(Member object) {
+        return live.get(object);
+    }
+
+    @Nullable
+    Replica replica(Member object) {
+        LiveReplica instance = live.get(object);
+        return instance == null ? null : instance.get();
+    }
 
     /**
-     * Takes up an object that the program has constructed.
+     * Registers an instance that the application has constructed.
      *
      * @throws IllegalStateException if there is one already
      */
     synchronized void join(Replica replica) {
-        ObjectState known = objects.get(replica.member());
-        Replica other = known == null ? unknown.get(replica.member()) : known.replica();
-        if (other != null) {
-            throw new IllegalStateException("There is an object " + other
-                    + " in this program already. Only one may be alive: keep it and use it, or give the new one another @Key, or"
-                    + " call Checkpoints.release with the other");
+        if (replica(replica.member()) != null) {
+            throw new IllegalStateException("There is an object " + replica + " in this program already. Only one may"
+                    + " be alive: obtain it with Checkpoints.get, or call Checkpoints.release with the other");
         }
-        if (known == null) {
-            unknown.put(replica.member(), replica);
-        } else {
-            known.join(replica);
-        }
+        LiveReplica instance = new LiveReplica(replica, this);
+        live.put(replica.member(), instance);
+        with(find(replica.member()), each -> each.attach(instance));
     }
 
+    /** Saves and unregisters an instance, whose lock the caller holds. */
     synchronized void leave(Replica replica) {
-        boolean unused = unknown.remove(replica.member(), replica);
-        ObjectState known = objects.get(replica.member());
-        if (known != null && known.replica() == replica) {
-            known.leave();
+        LiveReplica instance = live.get(replica.member());
+        if (instance != null && instance.get() == replica) {
+            instance.drain(replica);
+            with(find(replica.member()), ObjectState::detach);
+            live.remove(replica.member());
         }
     }
 
-    /** Does something with an object between two entries, if there is one. */
-    synchronized void with(Member object, Consumer<ObjectState> task) {
-        ObjectState known = objects.get(object);
-        if (known != null) {
-            task.accept(known);
+    /** Ends the instance of a removed object, unless the object exists again. */
+    synchronized void close(Replica replica) {
+        if (replica(replica.member()) == replica && find(replica.member()) == null) {
+            live.remove(replica.member());
+            replica.removed();
         }
+    }
+
+    /** Forgets the instances that were garbage-collected. */
+    void forgetCollected() {
+        live.forEach((object, instance) -> {
+            if (instance.get() == null) {
+                synchronized (this) {
+                    if (live.remove(object, instance)) {
+                        with(find(object), ObjectState::detach);
+                    }
+                }
+            }
+        });
+    }
+
+    /** Waits a limited time for the tasks that are queued behind readers. */
+    void awaitBacklogs(long nanos) {
+        long deadline = System.nanoTime() + nanos;
+        live.values().forEach(each -> each.awaitBacklog(deadline - System.nanoTime()));
     }
 
     // ---- snapshots
 
-    synchronized void write(DataOutput to) throws IOException {
-        int version = protocol > Protocol.INITIAL ? VERSION : batched > 0 ? WITHOUT_PROTOCOL : WITHOUT_BATCHES;
+    /** Sets a task that runs before a snapshot is written, without the monitor. */
+    void beforeSnapshot(Runnable task) {
+        beforeSnapshot = task;
+    }
+
+    /** Returns whether a class asks for a snapshot, or the last one has calls and a new one would have none. */
+    synchronized boolean isSnapshotDue() {
+        return changed.stream().anyMatch(ObjectState::isDue)
+                || (snapshotHasCalls && changed.stream().noneMatch(each -> each.hasCalls() || each.isUnconfirmed()));
+    }
+
+    void write(DataOutput to) throws IOException {
+        beforeSnapshot.run();
+        writeState(to);
+    }
+
+    /** Returns the oldest format that holds the state, which every member can read. */
+    private int version() {
+        if (protocol > Protocol.INITIAL) {
+            return protocol >= Protocol.REMOVAL ? VERSION : WITHOUT_REMOVAL;
+        }
+        return batched > 0 ? WITHOUT_PROTOCOL : WITHOUT_BATCHES;
+    }
+
+    private synchronized void writeState(DataOutput to) throws IOException {
+        int version = version();
         to.writeInt(version);
         if (version > WITHOUT_PROTOCOL) {
             to.writeInt(protocol);
@@ -394,7 +595,12 @@ final class ReplicatedState {
         to.writeInt(objects.size());
         for (ObjectState each : objects.values()) {
             each.write(to);
+            if (version > WITHOUT_REMOVAL) {
+                to.writeBoolean(each.isOriginal());
+            }
         }
+        changed.removeIf(each -> !each.hasCalls() && !each.isUnconfirmed());
+        snapshotHasCalls = !changed.isEmpty();
         to.writeInt(offered.size());
         for (Map.Entry<UUID, TreeMap<Integer, byte[]>> each : offered.entrySet()) {
             Wire.write(each.getKey(), to);
@@ -411,6 +617,12 @@ final class ReplicatedState {
             Wire.write(each.getKey(), to);
             to.writeUTF(each.getValue());
         }
+        if (version > WITHOUT_REMOVAL) {
+            to.writeBoolean(hasRemovals);
+            to.writeLong(erasedAt);
+            to.writeBoolean(unrecordedImports);
+            Wire.writeLongs(imports, to);
+        }
     }
 
     /**
@@ -424,11 +636,12 @@ final class ReplicatedState {
             throw new UnsupportedOperationException("Its snapshot is of version " + version
                     + ", and this version of Reknit reads up to " + VERSION + ". Update it");
         }
+        generation.incrementAndGet();
         protocol = version > WITHOUT_PROTOCOL ? Protocol.checkKnown(from.readInt()) : Protocol.INITIAL;
         long ahead = version > WITHOUT_BATCHES ? from.readLong() : 0;
         millis = from.readLong();
         sessions.read(from);
-        readObjects(from, version > 1);
+        readObjects(from, version);
         offered.clear();
         for (int left = from.readInt(); left > 0; left--) {
             TreeMap<Integer, byte[]> parts = new TreeMap<>();
@@ -446,22 +659,35 @@ final class ReplicatedState {
                 reserved.put(Wire.readObject(from), from.readUTF());
             }
         }
+        boolean current = version > WITHOUT_REMOVAL;
+        hasRemovals = current && from.readBoolean();
+        erasedAt = current ? from.readLong() : 0;
+        unrecordedImports = current && from.readBoolean();
+        imports.clear();
+        imports.addAll(current ? Wire.readLongs(from) : List.of());
         batched = ahead;
+        generation.incrementAndGet();
     }
 
-    private void readObjects(DataInput from, boolean indexed) throws IOException {
-        Map<Member, Saved> saved = new HashMap<>();
+    private void readObjects(DataInput from, int version) throws IOException {
+        Map<Member, ObjectState> read = new ConcurrentHashMap<>();
         for (int left = from.readInt(); left > 0; left--) {
-            saved.put(Wire.readObject(from), Wire.readSaved(from, indexed));
+            ObjectState object = new ObjectState(
+                    Wire.readObject(from),
+                    Wire.readSaved(from, version > 1),
+                    version <= WITHOUT_REMOVAL || from.readBoolean(),
+                    listener);
+            object.unconfirmed(object.hasCalls());
+            read.put(object.object(), object);
         }
         Collection<ObjectState> before = objects.values();
-        before.stream()
-                .map(ObjectState::replica)
-                .filter(Objects::nonNull)
-                .forEach(each -> unknown.put(each.member(), each));
-        Map<Member, ObjectState> read = new ConcurrentHashMap<>();
-        saved.forEach((object, each) -> read.put(object, begin(object, each)));
+        changed.clear();
+        keys.clear();
+        live.values().forEach(LiveReplica::unpin);
+        read.values().forEach(this::begin);
         objects = read;
+        snapshotHasCalls = !changed.isEmpty();
+        uncompared = !read.isEmpty();
         before.forEach(ObjectState::endDivergence);
     }
 

@@ -1,11 +1,13 @@
 package dev.reknit.cluster;
 
 import dev.reknit.runtime.store.MemberStatus.Role;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
@@ -91,6 +93,29 @@ final class Reports {
 
     Report of(Peer peer) {
         return Connections.await(ask(peer));
+    }
+
+    /** Returns the members that have former stores, if those differ. A cluster can start from only one. */
+    List<String> conflictingStores(List<Report> all) {
+        List<Peer> owners =
+                all.stream().filter(Report::inherits).map(Report::peer).toList();
+        return owners.size() > 1
+                        && owners.stream().flatMap(this::formerStore).distinct().count() > 1
+                ? owners.stream().map(Peer::name).toList()
+                : List.of();
+    }
+
+    private Stream<Long> formerStore(Peer owner) {
+        try {
+            byte[] answer =
+                    Connections.await(connections.ask(owner, Question.FORMER, to -> {}, settings.answerTimeout()));
+            return Stream.of(ByteBuffer.wrap(answer).getLong());
+        } catch (Unanswered no) {
+            if (no.isUnknownQuestion()) {
+                return Stream.empty();
+            }
+            throw no;
+        }
     }
 
     /** Whether most of some members run and have a vote. */

@@ -59,6 +59,11 @@ final class Unanswered extends RuntimeException {
         return code == Status.Code.UNAVAILABLE;
     }
 
+    /** Returns whether the member runs a release without this question. */
+    boolean isUnknownQuestion() {
+        return code == Status.Code.UNIMPLEMENTED;
+    }
+
     String why() {
         return String.valueOf(getMessage());
     }

@@ -11,6 +11,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
@@ -78,6 +79,21 @@ final class Wire {
             to.writeLong(each.millis());
             write(each.call(), to);
         }
+    }
+
+    static void writeLongs(Collection<Long> values, DataOutput to) throws IOException {
+        to.writeInt(values.size());
+        for (long each : values) {
+            to.writeLong(each);
+        }
+    }
+
+    static List<Long> readLongs(DataInput from) throws IOException {
+        List<Long> values = new ArrayList<>();
+        for (int left = from.readInt(); left > 0; left--) {
+            values.add(from.readLong());
+        }
+        return values;
     }
 
     static Member readObject(DataInput from) throws IOException {

@@ -196,6 +196,22 @@ class ReplicatedStateTest {
     }
 
     @Test
+    void removalThatIsSentTwice_sparesTheSuccessor() throws IOException {
+        state.apply(0, new Command.Upgrade(Protocol.REMOVAL), false);
+        state.leave(found(state, "ab"));
+        Command remove = Command.read(new Command.Remove(PROCESS, 1, true, List.of(OBJECT)).encoded());
+        state.apply(1, remove, false);
+        call(state, 2, 'x', 1);
+        assertThat(told).containsExactly("2 ObjectRemoved");
+        ReplicatedState restarted = copy(state);
+        found(restarted, "cd");
+        restarted.apply(3, remove, false);
+        assertThat(call(restarted, 4, 'e', 1)).isEqualTo("cde");
+        assertThat(restarted.erasedAt()).isEqualTo(1);
+        assertThat(copy(restarted).find(OBJECT).isOriginal()).isFalse();
+    }
+
+    @Test
     void time_neverGoesBack() {
         Text text = found(state, "ab");
         call(state, 1, 'c', 7);
@@ -292,11 +308,11 @@ class ReplicatedStateTest {
     void snapshot_isDueWhenTheClassSays() throws IOException {
         found(state, "ab");
         call(state, 1, 'c', 1);
-        assertThat(state.objects(ObjectState::isDue)).isEmpty();
+        assertThat(state.isSnapshotDue()).isFalse();
         call(state, 2, 'd', 1);
-        assertThat(state.objects(ObjectState::isDue)).containsExactly(OBJECT);
+        assertThat(state.isSnapshotDue()).isTrue();
         copy(state);
-        assertThat(state.objects(ObjectState::isDue)).isEmpty();
+        assertThat(state.isSnapshotDue()).isFalse();
     }
 
     @Test

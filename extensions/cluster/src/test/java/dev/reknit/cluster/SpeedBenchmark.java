@@ -166,8 +166,7 @@ class SpeedBenchmark {
         RaftProperties properties = RatisSettings.of(
                 folder.resolve(name),
                 NetUtils.createSocketAddr(group.getPeer(id).getAddress()),
-                Duration.ofSeconds(3),
-                Integer.MAX_VALUE);
+                Duration.ofSeconds(3));
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(id)
                 .setGroup(group)

@@ -1,6 +1,9 @@
 package dev.reknit.cluster;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.MemberStatus;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
@@ -14,6 +17,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,19 +39,27 @@ final class TestMember implements AutoCloseable {
             System.getProperty(WOVEN_AT) == null ? weave() : Path.of(System.getProperty(WOVEN_AT));
     private static final Set<Integer> PORTS = ConcurrentHashMap.newKeySet();
 
+    /** Of all members, since each class is reported once per JVM. */
+    static final List<Event> LOST_WRITES = new CopyOnWriteArrayList<>();
+
     private final String name;
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
     private final ClassLoader classes;
-    private final List<ClusterEvent> events = new CopyOnWriteArrayList<>();
+    private final List<Event> events = new CopyOnWriteArrayList<>();
+    private volatile long skewMillis;
 
     TestMember(String name, String members, Path folder) {
         this.name = name;
         this.classes = loader();
         environment.add(event -> {
-            if (event instanceof ClusterEvent told) {
-                events.add(told);
+            if (event instanceof ClusterEvent) {
+                events.add(event);
+            } else if (event.eventCode() == StoreCode.CHANGE_AFTER_COLLECTION) {
+                LOST_WRITES.add(event);
             }
         });
+        environment.part(
+                ClusterClock.Wall.class, any -> new ClusterClock.Wall(() -> System.currentTimeMillis() + skewMillis));
         set("type", "cluster");
         set("members", members);
         set("member", name);
@@ -145,6 +157,28 @@ final class TestMember implements AutoCloseable {
         return in(() -> type.cast(classes.loadClass(PACKAGE + name)
                 .getDeclaredConstructor(String.class)
                 .newInstance(key)));
+    }
+
+    Class<?> type(String name) throws ClassNotFoundException {
+        return classes.loadClass(PACKAGE + name);
+    }
+
+    Basket cart(String key) throws Exception {
+        return (Basket) in(() -> Checkpoints.get(type("Cart"), key));
+    }
+
+    boolean remove(String cart) throws Exception {
+        return in(() -> Checkpoints.remove(type("Cart"), cart));
+    }
+
+    /** Sets how far its clock is ahead. */
+    void skew(Duration ahead) {
+        skewMillis = ahead.toMillis();
+    }
+
+    void awaitEvent(String code, String value) throws Exception {
+        Waiting.until(() ->
+                events.stream().map(Event::toString).anyMatch(each -> each.contains(code) && each.contains(value)));
     }
 
     <T> T in(Callable<T> task) throws Exception {

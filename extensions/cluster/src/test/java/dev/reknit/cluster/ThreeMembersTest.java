@@ -238,10 +238,9 @@ class ThreeMembersTest {
         Stock again = MEMBERS.get(2).make(Stock.class, "Inventory", test.getDisplayName());
         assertThat(again.left("bolt")).isEqualTo(2);
         assertThatThrownBy(() -> MEMBERS.get(2).make(Stock.class, "Inventory", test.getDisplayName()))
-                .hasRootCauseMessage("There is an object dev.reknit.cluster.woven.Inventory \""
-                        + test.getDisplayName()
-                        + "\" in this program already. Only one may be alive: keep it and use it, or give the new one another"
-                        + " @Key, or call Checkpoints.release with the other");
+                .rootCause()
+                .hasMessageContainingAll(test.getDisplayName(), "in this program already");
+        assertThat(again.left("bolt")).isEqualTo(2);
     }
 
     @Test

@@ -35,6 +35,16 @@ public final class CallMemory {
                 : new CallMemory(self, method);
     }
 
+    /** Returns whether the next attempt of a run continues the call that has ended with a failure. */
+    public static boolean isRemembered(Run run, Throwable failure) {
+        CallMemory left = LEFT.get();
+        return run.memory().content != null
+                || (left != null
+                        && left.thrown == failure
+                        && left.self == run.self()
+                        && left.method.equals(run.method().method()));
+    }
+
     /** What an attempt before this one has left; null for nothing. */
     public @Nullable Object content() {
         return content;

@@ -13,27 +13,27 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Opcodes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a journaled method reads, through any class of the application, that may be another when the call is run again: static fields, of which counters,
  * generators and thread locals change though the field is final, system properties, and sources in other classes and in libraries that are not recorded.
  */
 final class StaticInputs {
+    private static final Set<String> GENERATORS =
+            Set.of("Ljava/util/Random;", "Ljava/util/SplittableRandom;", "Ljava/util/random/RandomGenerator;");
+
     private static final Set<String> CHANGING = Set.of(
             "Ljava/lang/ThreadLocal;",
             "Ljava/lang/InheritableThreadLocal;",
             "Ljava/lang/ScopedValue;",
             "Ljava/util/concurrent/atomic/AtomicBoolean;",
             "Ljava/util/concurrent/atomic/AtomicReference;",
-            "Ljava/util/Random;",
-            "Ljava/util/SplittableRandom;",
-            "Ljava/util/random/RandomGenerator;",
-            "Ljava/security/SecureRandom;",
             "Ljava/util/concurrent/atomic/AtomicInteger;",
             "Ljava/util/concurrent/atomic/AtomicLong;");
 
     /** What threads keep for themselves only since it cannot be shared. */
-    private static final Pattern TOOLS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest);>;");
+    private static final Pattern TOOLS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
 
     private static final Set<String> OF_PROPERTIES = Set.of(
             "java/lang/System.getProperty",
@@ -50,13 +50,23 @@ final class StaticInputs {
         Use root = new Use(
                 false, at.type().name(), at.guarded().name(), at.guarded().descriptor());
         Set<String> threads = OtherThreads.calls(at);
+        boolean replicated = !at.type().isWoven()
+                && at.index().annotation(at.type(), ReplicatedCheck.ANNOTATION).isPresent();
         for (Use method : CallGraph.reach(at.index(), code, at.type(), List.of(root), List.of())) {
             String owner = method.owner();
             for (Use each : code.of(method)) {
                 if (!threads.isEmpty()) {
                     LibraryInputs.ofPlatform(each).ifPresent(input -> warnOfThreads(at, threads, input, problems));
                 }
-                if (each.isField() && isChangingStatic(at, each)) {
+                String generator = replicated ? unrecordedGenerator(at, each) : null;
+                if (generator != null) {
+                    if (!method.equals(root) || !generator.startsWith("ThreadLocalRandom")) { // ReplayCheck has that.
+                        problems.error(
+                                at,
+                                "draws from " + generator + ", which gives each member of the cluster other numbers;"
+                                        + " use new Random(), or a SecureRandom that is declared as one");
+                    }
+                } else if (each.isField() && isChangingStatic(at, each)) {
                     problems.warning(
                             WeaveCode.REPLAY_INPUT_UNRECORDED,
                             at,
@@ -75,6 +85,18 @@ final class StaticInputs {
                 }
             }
         }
+    }
+
+    /** Names the random generator that a use obtains, if replay cannot reproduce its numbers; otherwise null. */
+    private static @Nullable String unrecordedGenerator(Subject at, Use use) {
+        if (!use.isField()) {
+            return Unrecorded.source(use.owner(), use.name(), use.descriptor())
+                    .filter(any -> use.owner().contains("Random"))
+                    .orElse(null);
+        }
+        return GENERATORS.contains(use.descriptor()) && isChangingStatic(at, use)
+                ? "the static field " + Surroundings.simpleName(use.owner()) + "." + use.name()
+                : null;
     }
 
     private static void warnOfProperty(Subject at, String reader, Problems problems) {
@@ -115,7 +137,7 @@ final class StaticInputs {
     }
 
     private static boolean changesThoughFinal(FieldModel field) {
-        return CHANGING.contains(field.descriptor())
+        return (CHANGING.contains(field.descriptor()) || GENERATORS.contains(field.descriptor()))
                 && !TOOLS.matcher(String.valueOf(field.signature())).matches();
     }
 }

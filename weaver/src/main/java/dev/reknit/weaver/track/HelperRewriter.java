@@ -42,7 +42,7 @@ public final class HelperRewriter extends ClassVisitor {
         if (next == null) {
             return null;
         }
-        return name.equals("<clinit>") ? new ReferencesOnly(next) : new RecordedCalls(next);
+        return name.equals("<clinit>") ? new ReferencesOnly(next) : new RecordedCalls(SecureRandoms.around(next, name));
     }
 
     /** A method reference in a constant is called later, by whichever call. */

@@ -88,6 +88,9 @@ final class RecordedCalls extends MethodVisitor {
 
     /** Whether it has something to do with a call. */
     static boolean replaces(Use call) {
+        if (SecureRandoms.concerns(call)) {
+            return true;
+        }
         return !call.isField()
                 && (replacement(call.owner(), call.name(), call.descriptor()) != null
                         || creation(call.owner(), call.name(), call.descriptor()) != null
@@ -181,7 +184,7 @@ final class RecordedCalls extends MethodVisitor {
             return new Handle(Opcodes.H_INVOKESTATIC, Names.RECORDED, by, handle.getDesc(), false);
         }
         return creation == null
-                ? handle
+                ? SecureRandoms.replaced(handle)
                 : new Handle(
                         Opcodes.H_INVOKESTATIC,
                         Names.RECORDED,

@@ -166,7 +166,9 @@ public final class TrackingRewriter extends ClassVisitor {
     /** Where objects outlive the process, time and chance come from the journal, or go into it; and it matters which orders calls meet. */
     private MethodVisitor recorded(MethodVisitor next, String name, String descriptor) {
         MethodVisitor bridged = bridges.around(next, name, descriptor);
-        return nest.saved().isEmpty() ? bridged : new RecordedCalls(new Iterations(bridged, type.name()));
+        return nest.saved().isEmpty()
+                ? bridged
+                : new RecordedCalls(SecureRandoms.around(new Iterations(bridged, type.name()), name));
     }
 
     private Creations creations(MethodVisitor next, boolean isConstructor) {

@@ -8,7 +8,6 @@ import dev.reknit.OnDivergence;
 import dev.reknit.Replicated;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Durable classes for each reason to choose a journal mode. */
@@ -44,7 +44,7 @@ final class Modes {
 
         @Journaled
         void issue() {
-            token = new SecureRandom().nextLong();
+            token = RandomGenerator.getDefault().nextLong();
         }
     }
 

@@ -9,6 +9,8 @@ import dev.reknit.runtime.durable.replica.ReplicaImage;
 import dev.reknit.runtime.encoding.FieldNotes;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.StateHash;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
 import dev.reknit.runtime.store.SharedStore.Member;
@@ -32,6 +34,9 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     private static final int CALL = 5;
 
     private final DurableStore store;
+
+    /** The hash of the last record of each object, by its position; filled on first use. */
+    private final Map<Long, Integer> recordHashes = new HashMap<>();
 
     /** Reads which objects a store has. Closing this leaves the store open. */
     public ReplicaCheckpoints(String name, Store from, Environment environment) {
@@ -115,6 +120,34 @@ public final class ReplicaCheckpoints implements AutoCloseable {
                 .mapToObj(store.index()::find)
                 .allMatch(logged -> logged == null || logged.last() <= newest.position());
         return hasAll ? store.checkpointIndex().chain(newest) : null;
+    }
+
+    /** Returns a hash of the identity and data of an object, which is the same for copies of the store. */
+    public long fingerprint(Member object) {
+        long hash = Digest.mix(Digest.of(object.name()), Digest.of(object.key()));
+        if (chain(identity(object)) != null) {
+            Saved saved = read(object);
+            return Digest.mix(
+                    Digest.mix(hash, hash(saved.state()).value()), saved.later().size());
+        }
+        if (recordHashes.isEmpty()) {
+            store.identities().forEach(each -> recordHashes.put(lastRecord(each), 0));
+            store.store()
+                    .read(
+                            store.store().first(),
+                            (position, type, data) -> recordHashes.replace(position, data.hashCode()));
+        }
+        return Digest.mix(hash, recordHashes.getOrDefault(lastRecord(identity(object)), 0));
+    }
+
+    private long lastRecord(Identity identity) {
+        LoggedObject logged = store.index().find(store.index().numberOf(identity.name(), identity.key()));
+        return logged == null ? 0 : logged.last();
+    }
+
+    /** Erases objects from all files of the store. */
+    public void delete(List<Member> objects) {
+        store.delete(objects.stream().map(ReplicaCheckpoints::identity).toList());
     }
 
     private static Identity identity(Member object) {

@@ -2,6 +2,8 @@ package dev.reknit.runtime.journal;
 
 import dev.reknit.runtime.journal.commands.CurrentCall;
 import dev.reknit.runtime.journal.commands.RecordedInputs;
+import dev.reknit.runtime.journal.commands.RecordedSecureRandom;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -30,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * What woven code calls in place of the platform's sources of time and chance, and of where the process is: within a journaled call they give what
  * the journal has, elsewhere what the platform gives. Each has the parameters of what it replaces, after the object if there is one.
  *
- * <p>UUIDs of a journaled call are cryptographically strong: they are derived from a secret of 256 bits in its entry.
- * Other random numbers come from an independent seed of 64 bits, and are as predictable as the platform's. Neither
- * {@link java.security.SecureRandom} nor {@link java.util.concurrent.ThreadLocalRandom} is replaced.
+ * <p>UUIDs and {@link SecureRandom} stay cryptographically strong: they are derived from a secret of 256 bits in the
+ * call's entry. Other random numbers come from an independent seed of 64 bits, and are as predictable as the platform's.
+ * {@link java.util.concurrent.ThreadLocalRandom} is not replaced.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -87,6 +89,23 @@ public final class Recorded {
     /** In place of {@link Collections#shuffle(List)}. */
     public static void shuffle(List<?> list) {
         Collections.shuffle(list, newRandom());
+    }
+
+    /** Returns the generator to use in place of one read from a field. A subclass, such as a test's, stays. */
+    public static @Nullable SecureRandom secureRandom(@Nullable SecureRandom random) {
+        return random != null && random.getClass() == SecureRandom.class && CurrentCall.moment() != null
+                ? new RecordedSecureRandom(random, false)
+                : random;
+    }
+
+    /** Returns the generator to use in place of one that was just created. */
+    public static SecureRandom createdSecureRandom(SecureRandom random) {
+        return CurrentCall.moment() == null ? random : new RecordedSecureRandom(random, true);
+    }
+
+    /** In place of {@code SecureRandom::new}. */
+    public static SecureRandom newSecureRandom() {
+        return createdSecureRandom(new SecureRandom());
     }
 
     /** In place of {@code Random::new}. */

@@ -2,6 +2,7 @@ package dev.reknit.runtime.timeout;
 
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.CallMemory;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
@@ -49,15 +50,13 @@ final class InterruptLayer implements Layer {
     /** A timeout must not hide that the call has taken effect, or may have: it would be retried. */
     private boolean outcomeCounts() {
         Throwable failure = run.failure();
-        return failure == null
-                ? policy.keepsLateResults()
-                : FailureMatcher.hasCause(failure, InterruptLayer::mayCommitTwice);
+        return failure == null ? policy.keepsLateResults() : FailureMatcher.hasCause(failure, this::mayCommitTwice);
     }
 
-    /** A cluster recognizes the attempts of one call, and applies it once. */
-    private static boolean mayCommitTwice(Throwable cause) {
+    /** Deduplication covers the attempts of the method that sent the call, not those of its callers. */
+    private boolean mayCommitTwice(Throwable cause) {
         return cause instanceof OutcomeUnknownException unknown
-                && !unknown.policy().equals("Replicated");
+                && !(unknown.isRetrySafe() && CallMemory.isRemembered(run, unknown));
     }
 
     @Override

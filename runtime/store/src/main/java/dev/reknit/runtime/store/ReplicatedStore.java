@@ -68,6 +68,20 @@ public interface ReplicatedStore extends AutoCloseable {
         /** Does something while nobody reads it. */
         void exclusively(Runnable task);
 
+        /** As {@link #exclusively}, but may return false instead of waiting longer than {@code nanos}. */
+        default boolean tryExclusively(long nanos, Runnable task) {
+            exclusively(task);
+            return true;
+        }
+
+        /** Returns whether the instance stands for its key, and starts afresh when another process removes the object. */
+        default boolean outlivesRemoval() {
+            return false;
+        }
+
+        /** Rejects all further calls, because the object was removed. Does not wait. */
+        default void removed() {}
+
         /** Whether its class asks for a checkpoint after so many calls, the first of which was so long ago. */
         boolean isDue(long calls, long nanos);
 
@@ -137,6 +151,40 @@ public interface ReplicatedStore extends AutoCloseable {
 
     /** The objects that there are. */
     List<Member> objects();
+
+    /** Returns the first keys of the objects with a name, in order, after one key or from the start for null. */
+    default List<String> keys(String name, @Nullable String after, int limit) {
+        return objects().stream()
+                .filter(each -> each.name().equals(name))
+                .map(Member::key)
+                .filter(key -> key != null && (after == null || key.compareTo(after) > 0))
+                .sorted()
+                .limit(limit)
+                .toList();
+    }
+
+    /** Returns whether an object exists, after all calls that have returned anywhere. */
+    default boolean exists(Member object) {
+        return objects().contains(object);
+    }
+
+    /** Returns the instance that this process has joined for an object, or null. */
+    default @Nullable Replica replica(Member object) {
+        return null;
+    }
+
+    /** Lets go of an instance if its object was removed or nothing else refers to it, so that another can join. */
+    default void vacate(Member object) {}
+
+    /**
+     * Removes objects in all processes.
+     *
+     * @param erase whether to delete them from the files of all reachable processes before returning
+     * @return whether any of them existed
+     */
+    default boolean remove(List<Member> objects, boolean erase) {
+        throw new StoreException("The " + this + " cannot remove objects", null);
+    }
 
     /** Ends the part of this process; others go on. */
     @Override

@@ -10,8 +10,10 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,27 @@ final class ReplicatedCases {
             "error: @Replicated: is on a class that is not @Checkpointed as a whole, so its objects are in no store; annotate it"
                     + " with that, too")
     static class NotDurable {}
+
+    @Replicated
+    @Checkpointed
+    static class Drawing {
+        private static final Random DICE = new Random();
+        private static final SecureRandom SECURE = new SecureRandom();
+        private long token;
+
+        @Journaled
+        void issue() {
+            token = SECURE.nextLong() + new SecureRandom().nextLong();
+        }
+
+        @Journaled
+        @Expect(
+                "error: @Journaled: draws from the static field Drawing.DICE, which gives each member of the cluster other"
+                        + " numbers; use new Random(), or a SecureRandom that is declared as one")
+        void roll() {
+            token = DICE.nextLong();
+        }
+    }
 
     @Replicated
     @Checkpointed

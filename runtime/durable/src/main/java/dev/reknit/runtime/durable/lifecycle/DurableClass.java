@@ -236,8 +236,7 @@ public record DurableClass(
     }
 
     /** The same; null if its key is. */
-    @Nullable
-    Identity identityIfAny(Object object) {
+    public @Nullable Identity identityIfAny(Object object) {
         if (key == null) {
             return new Identity(name, null);
         }

@@ -203,7 +203,7 @@ public final class DurableStore implements Viewed {
      *
      * @throws StoreException if it cannot be done; if it was begun, the objects are gone, and the next opening goes on with it
      */
-    void delete(Collection<Identity> identities) {
+    public void delete(Collection<Identity> identities) {
         List<String> unreadable = store.unreadable();
         if (!unreadable.isEmpty()) {
             throw new StoreException(

@@ -7,9 +7,11 @@ import dev.reknit.runtime.durable.commands.ReplayHazards;
 import dev.reknit.runtime.durable.replica.DurableTransfer;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
+import dev.reknit.runtime.durable.replica.StandIn;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.redundancy.StateTransfer;
 import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.SharedStore;
@@ -63,15 +65,39 @@ public final class Durables {
      * @throws IllegalStateException if another object has its identity
      */
     public void constructed(Object self, DurableClass type) {
+        if (StandIn.takes(self, type)) {
+            return;
+        }
         ReplicatedStore replicated = replicated(type);
         hazards.check(type.type(), replicated != null);
         if (replicated != null) {
             Identity identity = type.identityOf(self);
-            replicated.before(SharedObjects.member(identity), before -> recoverFrom(before, self, type, identity));
-            ReplicatedObject.construct(self, type, identity, replicated, environment);
+            ReplicatedInstances.makeRoom(replicated, identity);
+            replicate(self, type, identity, replicated);
             return;
         }
         constructed(self, type, null);
+    }
+
+    private void replicate(Object self, DurableClass type, Identity identity, ReplicatedStore store) {
+        store.before(SharedObjects.member(identity), before -> recoverFrom(before, self, type, identity));
+        store.join(ReplicatedObject.construct(self, type, identity, store, environment));
+    }
+
+    /** An instance without an identity of its own may be a proxy, so it fails only when it is changed. */
+    private void replicateForContainer(
+            Object self, DurableClass type, @Nullable Identity identity, ReplicatedStore store) {
+        hazards.check(type.type(), true);
+        if (identity != null && ReplicatedInstances.find(store, identity) == null) {
+            replicate(self, type, identity, store);
+            return;
+        }
+        String why = "was created by a container, and is not replicated because "
+                + (identity == null
+                        ? "its @Key is null; pass the key to its constructor"
+                        : identity + " has another instance; make it a singleton, or give each its own @Key");
+        tellNotDurable(self.getClass(), why);
+        InstanceLock.of(self).refuse(self.getClass().getName() + " " + why);
     }
 
     /** The same for an object with replicas. */
@@ -108,14 +134,15 @@ public final class Durables {
      * taken, and {@linkplain ObjectOrigin#givesWay gives way} for as long as it was not used.
      */
     public void constructedByContainer(Object self, DurableClass type) {
+        if (StandIn.takes(self, type)) {
+            return;
+        }
         Identity identity = type.identityIfAny(self);
-        if (identity == null) {
+        ReplicatedStore replicated = replicated(type);
+        if (replicated != null) {
+            replicateForContainer(self, type, identity, replicated);
+        } else if (identity == null) {
             tellNotDurable(self.getClass(), "is made by a container, and its @Key is null; let it pass the key on");
-        } else if (replicated(type) != null) {
-            tellNotDurable(
-                    self.getClass(),
-                    "is made by a container, and its objects would be on several machines; construct the object itself, and"
-                            + " give that to the container");
         } else if (begin(self, type, identity, true, null) != null) {
             tellNotDurable(
                     self.getClass(),
@@ -221,7 +248,8 @@ public final class Durables {
     }
 
     /** Null if one process at a time has the objects of a class. */
-    private @Nullable ReplicatedStore replicated(DurableClass type) {
+    @Nullable
+    ReplicatedStore replicated(DurableClass type) {
         return allStores().replicated(type.store(), type.type().getClassLoader());
     }
 
@@ -312,6 +340,10 @@ public final class Durables {
 
     /** Returns the first keys after one, or from the beginning for null. */
     public List<String> keys(DurableClass type, @Nullable String after, int limit) {
+        ReplicatedStore replicated = replicated(type);
+        if (replicated != null) {
+            return replicated.keys(type.name(), after, limit);
+        }
         SharedObjects all = shared(type);
         if (all != null) {
             return all.keys(type, after, limit);
@@ -324,6 +356,10 @@ public final class Durables {
 
     /** Returns whether the store has a state of an object. */
     boolean exists(DurableClass type, Identity identity) {
+        ReplicatedStore replicated = replicated(type);
+        if (replicated != null) {
+            return replicated.exists(SharedObjects.member(identity));
+        }
         SharedObjects all = shared(type);
         if (all != null) {
             return all.exists(type, identity);
@@ -333,6 +369,10 @@ public final class Durables {
 
     /** Removes an object; returns whether there was one. */
     public boolean remove(DurableClass type, Identity identity) {
+        ReplicatedStore replicated = replicated(type);
+        if (replicated != null) {
+            return replicated.remove(List.of(SharedObjects.member(identity)), false);
+        }
         boolean existed = (shared(type) == null && find(type.store(), identity) != null) || exists(type, identity);
         delete(type, Collections.singletonList(identity.key()));
         return existed;
@@ -346,7 +386,8 @@ public final class Durables {
     public KeyedObjects keyed(DurableClass type) {
         StoreSettings settings = allStores().settings(type.store(), type.type().getClassLoader());
         ObjectCache cache = caches.computeIfAbsent(type.store(), any -> new ObjectCache(settings, environment));
-        return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache));
+        ReplicatedStore replicated = replicated(type);
+        return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache, replicated));
     }
 
     private Set<Identity> identities(DurableClass type) {
@@ -365,16 +406,17 @@ public final class Durables {
      * @param keys null for the one of a class without any
      */
     public void delete(DurableClass type, List<@Nullable String> keys) {
-        if (replicated(type) != null) {
-            throw new IllegalStateException(
-                    type.name()
-                            + " is on several machines, where objects cannot be deleted yet; let a @Journaled method empty the object");
-        }
         List<Identity> identities = new ArrayList<>();
         for (String key : keys) {
             Identity own = new Identity(type.name(), key);
             identities.add(own);
             type.formerNames().forEach(each -> identities.add(own.named(each)));
+        }
+        ReplicatedStore replicated = replicated(type);
+        if (replicated != null) {
+            boolean unused = replicated.remove(
+                    identities.stream().map(SharedObjects::member).toList(), true);
+            return;
         }
         SharedObjects all = shared(type);
         if (all == null) {

@@ -2,6 +2,8 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.replica.ReplicatedObject;
+import dev.reknit.runtime.store.ReplicatedStore;
 import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +16,7 @@ public final class KeyedObjects {
     private final Durables durables;
     private final DurableClass type;
     private final ObjectCache cache;
+    private final @Nullable ReplicatedStore replicated;
     private final Class<?> keyType;
     private final @Nullable Constructor<?> constructor;
 
@@ -23,7 +26,7 @@ public final class KeyedObjects {
     private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
     private volatile @Nullable Function<Object, ?> registered;
 
-    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache) {
+    KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, @Nullable ReplicatedStore replicated) {
         Class<?> declared = DurableClass.keyType(type.type());
         if (declared == null) {
             throw new IllegalArgumentException(
@@ -32,6 +35,7 @@ public final class KeyedObjects {
         this.durables = durables;
         this.type = type;
         this.cache = cache;
+        this.replicated = replicated;
         this.keyType = declared;
         this.constructor = References.constructor(type.type());
     }
@@ -42,8 +46,15 @@ public final class KeyedObjects {
         deliverShared(factory);
     }
 
+    boolean hasFactory() {
+        return registered != null;
+    }
+
     /** Returns the object with a key; null if there is none, unless it {@code creates} one. */
     public @Nullable Object get(Object key, @Nullable Function<Object, ?> factory, boolean creates) {
+        if (replicated != null && !creates) { // Another member may have removed a cached object.
+            return durables.exists(type, identity(key)) ? get(key, factory, true) : null;
+        }
         while (true) {
             ObjectCache.Entry entry = cached.get(key);
             if (entry != null && !entry.isClosed()) {
@@ -120,6 +131,10 @@ public final class KeyedObjects {
                         || (alive.origin().isProvisional() && activation.replacesProvisional())
                 ? null
                 : alive.front();
+        ReplicatedObject replica = replicated == null ? null : ReplicatedInstances.find(replicated, identity);
+        if (replica != null && !(replica.isProvisional() && activation.replacesProvisional())) {
+            object = replica.self();
+        }
         if (object == null) {
             object = activation.run(() -> factory != null ? factory.apply(key) : construct(typed(key)));
         }
@@ -145,10 +160,15 @@ public final class KeyedObjects {
     }
 
     private void adopt(Object object, Identity identity) {
+        ReplicatedObject replica = ReplicatedObject.of(object);
+        if (replica != null && replica.member().equals(SharedObjects.member(identity))) {
+            replica.obtainedByKey();
+            return;
+        }
         DurableObject durable = DurableObject.of(object);
         if (durable == null || !durable.identity().equals(identity)) {
             throw new IllegalStateException(identity + " was requested, but the factory or constructor returned "
-                    + (durable == null ? "an object that is not durable" : durable)
+                    + (durable == null ? Objects.toString(replica, "an object that is not durable") : durable)
                     + ". Construct that class, and assign the key to its @Key field unchanged");
         }
         durable.origin().obtainedByKey();

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.replica.ReplicatedObject;
 import dev.reknit.runtime.store.StoreSettings;
 import java.time.Duration;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class ObjectCache {
         private final Object key;
         private final Object object;
         private final @Nullable DurableObject durable;
+        private final @Nullable ReplicatedObject replica;
         private volatile int weight;
 
         Entry(Map<Object, Entry> map, Object key, Object object) {
@@ -37,6 +39,7 @@ final class ObjectCache {
             this.key = key;
             this.object = object;
             this.durable = DurableObject.of(object);
+            this.replica = ReplicatedObject.of(object);
         }
 
         Object object() {
@@ -45,7 +48,9 @@ final class ObjectCache {
 
         /** Returns whether the object was released or removed, or its store was closed. */
         boolean isClosed() {
-            return durable != null && durable.state() == DurableObject.State.CLOSED;
+            return replica != null
+                    ? replica.isClosed()
+                    : durable != null && durable.state() == DurableObject.State.CLOSED;
         }
     }
 
@@ -82,8 +87,9 @@ final class ObjectCache {
     }
 
     private int weigh(Entry entry) {
-        long encoded =
-                entry.durable == null ? 0 : entry.durable.unsaved().volume().stateBytes();
+        long encoded = entry.replica != null
+                ? entry.replica.stateBytes()
+                : entry.durable == null ? 0 : entry.durable.unsaved().volume().stateBytes();
         return (int) Math.min(maxWeight, OBJECT_BYTES + HEAP_PER_ENCODED_BYTE * encoded);
     }
 

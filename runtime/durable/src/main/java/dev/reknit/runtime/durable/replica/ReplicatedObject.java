@@ -29,12 +29,13 @@ import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runtime knows of an object that several processes have at the same time. Its journaled calls go to the {@link ReplicatedStore}, which has them made here, one after
- * the other. Nothing else changes it: what another call has changed is taken back.
+ * The runtime's side of an object that several processes hold at once. Its journaled calls go to the {@link
+ * ReplicatedStore}, which executes them here in log order. Any other change is rolled back.
  */
 public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
     /** Who reads an object for these wants no answer from other machines. */
@@ -66,6 +67,13 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** Why it is not used any more; null if it is. */
     private volatile @Nullable String released;
 
+    /** Whether a container has constructed it, and it is still unused. It may be a proxy for another instance. */
+    private volatile boolean provisional;
+
+    private volatile boolean obtainedByKey;
+    private volatile int stateBytes;
+    private boolean finalFieldsDiffer;
+
     private ReplicatedObject(
             Object self, DurableClass type, Identity identity, ReplicatedStore store, Environment environment) {
         this.self = self;
@@ -77,7 +85,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         this.types = StateTypes.of(type.type().getClassLoader(), type.classes(), new Owners());
         this.calls = new OrderedCalls(journal, types, (call, method, memory) -> {
             checkInUse(method);
-            refuseWithinAnother(method);
+            beginUse(method);
             return store.call(this, call, method, memory);
         });
         this.type = type;
@@ -87,11 +95,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     /**
-     * Takes up an object that was constructed.
+     * Takes control of a constructed object. It has yet to {@linkplain ReplicatedStore#join join} its store.
      *
-     * @throws IllegalStateException if there is one with its identity in this process, or its class cannot be replicated
+     * @throws IllegalStateException if its class cannot be replicated
      */
-    public static void construct(
+    public static ReplicatedObject construct(
             Object self, DurableClass type, Identity identity, ReplicatedStore store, Environment environment) {
         if (!type.outboxes().isEmpty()) {
             throw new IllegalStateException(type.type().getName() + " has an Outbox, which every machine would"
@@ -106,7 +114,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         } finally {
             made.lock.unlock();
         }
-        store.join(made); // Without the lock, which the store takes within its own.
+        made.provisional = self.getClass() != type.type();
+        return made;
     }
 
     /** A method that has neither a scope nor a {@link ReadGate} would read what is old here. */
@@ -145,7 +154,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private final class Owners implements StateOwners {
         @Override
         public Object find(Class<?> type, @Nullable String key) {
-            if (type == self.getClass() && Objects.equals(key, identity.key())) {
+            if (type == type().type() && Objects.equals(key, identity.key())) {
                 return self;
             }
             throw new StateReadException(
@@ -158,13 +167,56 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return store;
     }
 
+    public Object self() {
+        return self;
+    }
+
+    public DurableClass type() {
+        return type;
+    }
+
+    public boolean isProvisional() {
+        return provisional;
+    }
+
+    public void obtainedByKey() {
+        provisional = false;
+        obtainedByKey = true;
+    }
+
+    /** Returns the size of the state that it last loaded or saved. */
+    public int stateBytes() {
+        return stateBytes;
+    }
+
+    /** Returns whether its constructor has set final fields to other values than the last loaded state has. */
+    boolean finalFieldsDiffer() {
+        return finalFieldsDiffer;
+    }
+
+    public boolean isClosed() {
+        return released != null;
+    }
+
     /** Gives up its identity. */
     public void release() {
+        lock.refuse(REFUSED); // Waits for readers, and detects a deadlock with one.
         store.leave(this);
+        close("was released; construct another object, which gets the current state");
+    }
+
+    /** Rejects all further calls. */
+    void close(String why) {
+        released = identity + " " + why;
         parts.keeper().retire();
-        String why = identity + " was released; construct another object, which has what the others have";
-        released = why;
-        lock.refuse(why);
+    }
+
+    private void beginUse(String method) {
+        refuseWithinAnother(method);
+        StandIn.usesAnotherObject();
+        if (provisional) {
+            provisional = false;
+        }
     }
 
     /** A call on the other object may have to be made first, and cannot as long as this thread keeps its lock. */
@@ -200,7 +252,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
                             + " again after a crash, when this one is another. Ask before that call, and pass the answer");
         }
         if (!LOCAL.contains(site.member())) {
-            refuseWithinAnother(site.toString());
+            beginUse(site.toString());
             store.awaitNewest(this, site.toString());
         }
     }
@@ -302,6 +354,34 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     }
 
     @Override
+    public boolean tryExclusively(long nanos, Runnable task) {
+        try {
+            if (!lock.tryLock() && !lock.tryLock(nanos, TimeUnit.NANOSECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        try {
+            task.run();
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public boolean outlivesRemoval() {
+        return obtainedByKey;
+    }
+
+    @Override
+    public void removed() {
+        released = identity + " was removed; construct another object";
+    }
+
+    @Override
     public boolean isDue(long made, long nanos) {
         return (type.every() > 0 && made >= type.every())
                 || (type.intervalNanos() > 0 && nanos >= type.intervalNanos());
@@ -311,8 +391,10 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     public byte[] save() {
         return locked(() -> {
             EncodedRecords records = new EncodedRecords();
-            return ReplicaImage.of(journal.hash(), parts.write(records), records, types)
+            byte[] state = ReplicaImage.of(journal.hash(), parts.write(records), records, types)
                     .bytes();
+            stateBytes = state.length;
+            return state;
         });
     }
 
@@ -323,7 +405,6 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             image.check(types);
             GraphDecoding decoding = new GraphDecoding(types);
             image.records().forEach(decoding::record);
-            parts.keeper().retire();
             lock.refuse(null); // Methods with @AfterRecovery may write.
             try {
                 decoding.fill(self, image.root());
@@ -331,6 +412,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             } finally {
                 lock.refuse(REFUSED);
             }
+            finalFieldsDiffer = !decoding.differingFinalFields().isEmpty();
+            stateBytes = state.length;
+            parts.keeper().retire(); // Not earlier: filling the parts of a retired keeper is reported as a lost write.
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
             calls.goOnFrom(image.hash());

@@ -49,6 +49,7 @@ public final class RecordedInputs {
 
     private @Nullable UuidSecret secret;
     private long uuids;
+    private long blocks;
 
     /** Replays the UUIDs of an entry without a secret, as releases before format 4 generated them. */
     private @Nullable RandomGenerator legacyUuids;
@@ -70,6 +71,7 @@ public final class RecordedInputs {
         numbers = null;
         secret = null;
         uuids = 0;
+        blocks = 0;
         seeds = 0;
         return this;
     }
@@ -169,7 +171,19 @@ public final class RecordedInputs {
         return UuidSecret.version4(legacyUuids.nextLong(), legacyUuids.nextLong());
     }
 
-    /** Returns the secret that the entry has to record; null if no UUID depends on it. */
+    /** Fills an array with cryptographically strong bytes; returns false if the entry has no secret. */
+    boolean nextSecureBytes(byte[] bytes) {
+        UuidSecret known = secret();
+        for (int at = 0; known != null && at < bytes.length; ) {
+            byte[] block = known.block(blocks++);
+            int length = Math.min(block.length, bytes.length - at);
+            System.arraycopy(block, 0, bytes, at, length);
+            at += length;
+        }
+        return known != null;
+    }
+
+    /** Returns the secret that the entry has to record; null if nothing depends on it. */
     public @Nullable UuidSecret secretIfUsed() {
         return secret;
     }

@@ -10,7 +10,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The 256 bits from which the UUIDs of one call are derived, by HMAC-SHA256 in counter mode. They are independent of
+ * The 256 bits from which the UUIDs and secure random bytes of one call are derived, by HMAC-SHA256 in counter mode.
+ * They are independent of
  * the seed of the call's other random numbers, and of other calls. Replay depends on the exact derivation, which
  * {@code docs/format.md} specifies. Not thread-safe.
  */
@@ -18,6 +19,7 @@ public final class UuidSecret {
     private static final String ALGORITHM = "HmacSHA256";
     private static final byte FOR_UUID = 0;
     private static final byte FOR_NESTED_CALL = 1;
+    private static final byte FOR_BYTES = 2;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final byte[] bytes;
@@ -46,6 +48,10 @@ public final class UuidSecret {
     UUID uuid(long index) {
         ByteBuffer bits = ByteBuffer.wrap(derive(FOR_UUID, index));
         return version4(bits.getLong(), bits.getLong());
+    }
+
+    byte[] block(long index) {
+        return derive(FOR_BYTES, index);
     }
 
     UuidSecret nested(long index) {

@@ -1,0 +1,91 @@
+package dev.reknit.cluster;
+
+import dev.reknit.runtime.durable.ReplicaStandIns;
+import dev.reknit.runtime.store.ReplicatedStore.Saved;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Folds calls into the states of their objects, so that heap and snapshots do not grow with history. For a passive
+ * object a temporary stand-in executes the calls. If its class allows none, the state is copied from a member that has
+ * executed them, which the caller's member has. Neither holds the monitor of the state. Thread-safe.
+ */
+final class Compaction {
+    private final ReplicatedState state;
+    private final StateTransfers transfers;
+    private final ReplicaStandIns standIns;
+    private final boolean usesStandIns;
+
+    /** Until then, members that are still starting are waited for before calls from a snapshot are replayed. */
+    private final long startedNanos;
+
+    Compaction(ClusterSettings settings, ReplicatedState state, StateTransfers transfers, ReplicaStandIns standIns) {
+        this.state = state;
+        this.transfers = transfers;
+        this.standIns = standIns;
+        this.usesStandIns = settings.standIns();
+        this.startedNanos = System.nanoTime() + settings.patience().toNanos();
+        state.beforeSnapshot(this::compactLastCalls);
+    }
+
+    /** Compacts the objects for which that is cheap. */
+    void compactSmall() {
+        compact(ObjectState::isCheapToSave, System.nanoTime() - startedNanos < 0);
+    }
+
+    void compactAll() {
+        compact(any -> true, false);
+    }
+
+    private void compact(Predicate<ObjectState> which, boolean waitsForMembers) {
+        confirm(state.changed(ObjectState::isUnconfirmed), waitsForMembers);
+        state.changed(which.and(each -> each.hasCalls() && !each.isPassive()))
+                .forEach(each -> state.with(each, ObjectState::save));
+        List<ObjectState> left = new ArrayList<>();
+        for (ObjectState each : state.changed(which.and(ObjectState::needsCompaction))) {
+            ObjectState.View view = state.view(each);
+            if (stateOf(view) == null) {
+                left.add(each);
+            }
+        }
+        boolean unused = transfers.copy(left, transfers.others(), ObjectState::needsCompaction);
+    }
+
+    /** Prefers the state of another member to a replay of the calls that a snapshot has retained. */
+    void confirm(List<ObjectState> objects, boolean waitsForMembers) {
+        if (transfers.copy(objects, transfers.others(), ObjectState::isUnconfirmed) || !waitsForMembers) {
+            objects.forEach(each -> each.unconfirmed(false));
+        }
+    }
+
+    /** Runs on the thread that applies the log. It loads no class, since an initializer may wait for that thread. */
+    private void compactLastCalls() {
+        for (ObjectState each : state.changed(ObjectState::needsCompaction)) {
+            var unused = replay(state.view(each));
+        }
+    }
+
+    /** Returns the state after all calls of a view; null if this member cannot compute it. */
+    byte @Nullable [] stateOf(ObjectState.View view) {
+        if (usesStandIns && !view.saved().later().isEmpty()) {
+            standIns.findClass(view.of().object(), view.saved().state());
+        }
+        return replay(view);
+    }
+
+    private byte @Nullable [] replay(ObjectState.View view) {
+        ObjectState object = view.of();
+        if (view.saved().later().isEmpty()) {
+            return view.saved().state();
+        } else if (!standIns.supports(object.object())
+                || object.isUnconfirmed()
+                || !state.test(object, each -> each.isPassive() && !each.hasStandInFailed())) {
+            return null;
+        }
+        Saved result = standIns.replay(object.object(), view.saved());
+        state.with(object, each -> each.compacted(view, result));
+        return result == null ? null : result.state();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.durable.lifecycle.Durables;
+import dev.reknit.runtime.durable.lifecycle.ReplicatedInstances;
+import dev.reknit.runtime.durable.replica.ReplicaImage;
+import dev.reknit.runtime.durable.replica.ReplicatedObject;
+import dev.reknit.runtime.durable.replica.StandIn;
+import dev.reknit.runtime.encoding.StateNode;
+import dev.reknit.runtime.encoding.StateTree;
+import dev.reknit.runtime.store.ReplicatedStore;
+import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import dev.reknit.runtime.store.ReplicatedStore.Saved;
+import dev.reknit.runtime.store.SharedStore.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the classes of a replicated store's objects, and replays their calls on {@link StandIn}s. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class ReplicaStandIns {
+    private final String name;
+    private final ReplicatedStore store;
+    private final @Nullable ClassLoader loader;
+    private final Environment environment;
+
+    /** By the name of the objects; empty if the class loader has no such durable class. */
+    private final Map<String, Optional<DurableClass>> classes = new ConcurrentHashMap<>();
+
+    /** By the name of the objects, a function from the key's text to a new instance; empty if it must not be used. */
+    private final Map<String, Optional<ReplicatedInstances.Factory>> factories = new ConcurrentHashMap<>();
+
+    /** Creates those of the store with a name. The loader finds classes that the application has not used yet. */
+    public ReplicaStandIns(String name, ReplicatedStore store, @Nullable ClassLoader loader, Environment environment) {
+        this.name = name;
+        this.store = store;
+        this.loader = loader;
+        this.environment = environment;
+    }
+
+    /** Uses the class of an instance of the application for all objects of its name. */
+    public void learn(Replica replica) {
+        if (replica instanceof ReplicatedObject object) {
+            Optional<DurableClass> before = classes.put(object.type().name(), Optional.of(object.type()));
+            if (before != null
+                    && before.isPresent()
+                    && before.get().type() != object.type().type()) {
+                factories.remove(object.type().name());
+            }
+        }
+    }
+
+    /** Initializes the class of an object and tries one stand-in, unless that was done. May wait for the store. */
+    public void findClass(Member object, byte[] state) {
+        if (factories.containsKey(object.name())) {
+            return;
+        }
+        try (Environment.Binding ignored = bind()) {
+            if (!classes.containsKey(object.name())) {
+                classes.putIfAbsent(object.name(), load(object, state));
+            }
+            classes.getOrDefault(object.name(), Optional.empty())
+                    .map(type -> ReplicatedInstances.standInFactory(Durables.of(environment), type))
+                    .ifPresent(factory -> {
+                        StandIn trial = standIn(object);
+                        var unused =
+                                trial.replay(() -> factory.construct(object.key()), new Saved(state, 0, List.of()));
+                        factories.put(object.name(), Optional.of(factory).filter(any -> trial.isSelfContained()));
+                    });
+        }
+    }
+
+    /** Initializes only a class that is annotated for this store, whatever the state names. */
+    private Optional<DurableClass> load(Member object, byte[] state) {
+        try {
+            ReplicaImage image = ReplicaImage.read(state);
+            StateTree tree = new StateTree();
+            image.records().forEach(tree::record);
+            Class<?> type = Class.forName(((StateNode.Fields) tree.node(image.root())).type(), false, loader);
+            return Optional.ofNullable(type.getAnnotation(Checkpointed.class))
+                    .filter(annotation -> annotation.store().equals(name))
+                    .map(any -> DurableGate.type(type))
+                    .filter(durable -> durable.name().equals(object.name()));
+        } catch (ClassNotFoundException | LinkageError | RuntimeException notHere) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether {@link #findClass} has found a way to construct stand-ins for an object. */
+    public boolean supports(Member object) {
+        return factories.getOrDefault(object.name(), Optional.empty()).isPresent();
+    }
+
+    /** Returns the state of an object after all its calls; null if no stand-in can compute it. */
+    public @Nullable Saved replay(Member object, Saved saved) {
+        try (Environment.Binding ignored = bind()) {
+            return factories
+                    .getOrDefault(object.name(), Optional.empty())
+                    .map(factory -> standIn(object).replay(() -> factory.construct(object.key()), saved))
+                    .orElse(null);
+        }
+    }
+
+    private StandIn standIn(Member object) {
+        return new StandIn(new Identity(object.name(), object.key()), store, environment);
+    }
+
+    private Environment.@Nullable Binding bind() {
+        return Environment.current() == environment ? null : environment.bind();
+    }
+}

@@ -1,0 +1,89 @@
+package dev.reknit.runtime.durable.replica;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.store.ReplicatedStore;
+import dev.reknit.runtime.store.ReplicatedStore.Saved;
+import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A temporary instance that executes the logged calls of a replicated object which the application has not constructed
+ * in this process. It joins no store, so it never competes with an instance of the application. For one thread.
+ */
+public final class StandIn {
+    private static final ThreadLocal<@Nullable StandIn> CURRENT = new ThreadLocal<>();
+
+    private final Identity identity;
+    private final ReplicatedStore store;
+    private final Environment environment;
+    private @Nullable ReplicatedObject replica;
+    private boolean selfContained = true;
+
+    public StandIn(Identity identity, ReplicatedStore store, Environment environment) {
+        this.identity = identity;
+        this.store = store;
+        this.environment = environment;
+    }
+
+    /** Takes a newly constructed object if this thread is constructing it as a stand-in; returns whether it did. */
+    public static boolean takes(Object self, DurableClass type) {
+        StandIn current = CURRENT.get();
+        if (current == null || current.replica != null || !current.identity.equals(type.identityIfAny(self))) {
+            usesAnotherObject();
+            return false;
+        }
+        current.replica = ReplicatedObject.construct(self, type, current.identity, current.store, current.environment);
+        current.replica.removed(); // Its factory must not call the cluster through it.
+        return true;
+    }
+
+    static void usesAnotherObject() {
+        StandIn current = CURRENT.get();
+        if (current != null) {
+            current.selfContained = false;
+        }
+    }
+
+    /** Returns false if its construction has involved other durable objects, and should not be repeated. */
+    public boolean isSelfContained() {
+        return selfContained;
+    }
+
+    /** Returns the state after all calls; null if an instance of the application might compute another. */
+    public @Nullable Saved replay(Callable<?> construction, Saved saved) {
+        CURRENT.set(this);
+        try {
+            Object unused = construction.call();
+            return replica == null ? null : replay(replica, saved);
+        } catch (Exception | LinkageError | VirtualMachineError | AssertionError failure) {
+            return null; // The calls are kept, and an instance of the application reports the failure.
+        } finally {
+            CURRENT.remove();
+            if (replica != null) {
+                replica.close("was a temporary instance for a snapshot, which its constructor has published."
+                        + " Publish it outside of the constructor, or set reknit.store."
+                        + replica.type().store() + ".standIns = false");
+            }
+        }
+    }
+
+    private static @Nullable Saved replay(ReplicatedObject replica, Saved saved) {
+        replica.load(saved.state());
+        if (replica.finalFieldsDiffer()) {
+            return null;
+        }
+        long index = saved.index();
+        for (TimedCall each : saved.later()) {
+            Throwable failure = replica.make(each.call(), each.millis()).failure();
+            if (failure instanceof NullPointerException || failure instanceof LinkageError) {
+                return null; // The body may need something that the application sets up.
+            }
+            index = each.index();
+        }
+        return new Saved(replica.save(), index, List.of());
+    }
+}

@@ -1,0 +1,106 @@
+package dev.reknit.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Kills and replaces one member of release 3702339 after the other, while the other two take calls. */
+@EnabledOnOs(OS.LINUX)
+@EnabledIfSystemProperty(named = "releasedClassPath", matches = ".+")
+class RollingUpgradeTest {
+    private static final List<String> NAMES = List.of("a", "b", "c");
+
+    private final Map<String, Application> members = new ConcurrentHashMap<>();
+    private final Map<String, Long> balances = new ConcurrentHashMap<>();
+    private final AtomicLong requests = new AtomicLong();
+    private final List<Integer> ports = Setup.freePorts();
+
+    @TempDir
+    Path folder;
+
+    RollingUpgradeTest() throws IOException {}
+
+    @AfterEach
+    void killAll() {
+        members.values().forEach(Application::close);
+    }
+
+    @Test
+    void upgradeUnderLoad_losesAndRepeatsNothing() throws Exception {
+        for (String each : NAMES) {
+            start(System.getProperty("releasedClassPath"), each);
+        }
+        for (String each : NAMES) {
+            members.get(each).receive();
+            load(each, () -> true);
+        }
+        for (String each : NAMES) {
+            upgrade(each);
+        }
+        for (Application each : members.values()) {
+            assertThat(each.run("sessions")).startsWith("requests " + requests + "\n");
+            for (String owner : balances.keySet()) {
+                deposit(each, owner);
+            }
+            assertThat(each.log()).doesNotContain("DIVERGED", "STUCK");
+        }
+        assertThat(members.get("a").run("delete owner-b0", "accounts"))
+                .contains("owner-b1")
+                .doesNotContain("owner-b0");
+        System.out.println(requests + " requests, balances " + balances);
+    }
+
+    private void upgrade(String name) throws Exception {
+        AtomicBoolean done = new AtomicBoolean();
+        List<FutureTask<Integer>> loads = NAMES.stream()
+                .filter(each -> !each.equals(name))
+                .map(each -> new FutureTask<>(() -> load(each, done::get)))
+                .toList();
+        loads.forEach(each -> new Thread(each).start());
+        try {
+            members.get(name).run("lead " + name);
+            members.get(name).close();
+            start(Release.THIS_BUILD, name);
+            members.get(name).receive();
+        } finally {
+            done.set(true);
+        }
+        for (FutureTask<Integer> each : loads) {
+            each.get();
+        }
+    }
+
+    /** Calls an object that all members have, and accounts that only this one has. Returns the number of rounds. */
+    private int load(String name, BooleanSupplier done) throws IOException {
+        int round = 0;
+        for (; round < 10 || !done.getAsBoolean(); round++) {
+            members.get(name).run("count 4");
+            requests.addAndGet(4);
+            deposit(members.get(name), "owner-" + name + round % 5);
+        }
+        return round;
+    }
+
+    private void deposit(Application member, String owner) throws IOException {
+        assertThat(member.run("deposit " + owner + " 1")).isEqualTo("%d", balances.merge(owner, 1L, Long::sum));
+    }
+
+    private void start(String classPath, String name) throws IOException {
+        members.put(name, new Application(classPath, folder, Setup.member(name, ports)));
+        members.get(name).send("sessions");
+    }
+}

@@ -1,0 +1,82 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.model.CodeUses.Use;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.utility.OpenedClassReader;
+
+/**
+ * Passes each {@code SecureRandom} that code creates or reads from a field through {@link
+ * dev.reknit.runtime.journal.Recorded}. Replacing the generator, not its calls, also covers libraries that it is given to.
+ */
+final class SecureRandoms extends MethodVisitor {
+    private static final String TYPE = "java/security/SecureRandom";
+    private static final String DESCRIPTOR = "L" + TYPE + ";";
+
+    /** Allocations whose constructor is yet to be called; a subclass calls one without an allocation. */
+    private int allocated;
+
+    private boolean justAllocated;
+
+    private SecureRandoms(MethodVisitor next) {
+        super(OpenedClassReader.ASM_API, next);
+    }
+
+    /** Leaves class initializers alone, which do not run in the same call in each process. */
+    static MethodVisitor around(MethodVisitor next, String method) {
+        return method.equals("<clinit>") ? next : new SecureRandoms(next);
+    }
+
+    /** Returns whether a use shows that code has a generator to replace. */
+    static boolean concerns(Use use) {
+        return use.isField() ? use.descriptor().equals(DESCRIPTOR) : use.owner().equals(TYPE);
+    }
+
+    /** Returns the replacement of {@code SecureRandom::new}, or else the handle itself. */
+    static Handle replaced(Handle handle) {
+        return handle.equals(new Handle(Opcodes.H_NEWINVOKESPECIAL, TYPE, "<init>", "()V", false))
+                ? new Handle(Opcodes.H_INVOKESTATIC, Names.RECORDED, "newSecureRandom", "()" + DESCRIPTOR, false)
+                : handle;
+    }
+
+    @Override
+    public void visitTypeInsn(int opcode, String type) {
+        justAllocated = opcode == Opcodes.NEW && type.equals(TYPE);
+        super.visitTypeInsn(opcode, type);
+        if (opcode == Opcodes.CHECKCAST && type.equals(TYPE)) { // As from a ThreadLocal or a Supplier.
+            replaceBy("secureRandom");
+        }
+    }
+
+    /** The Eclipse compiler omits the DUP if the object is not used. */
+    @Override
+    public void visitInsn(int opcode) {
+        allocated += justAllocated && opcode == Opcodes.DUP ? 1 : 0;
+        justAllocated = false;
+        super.visitInsn(opcode);
+    }
+
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+        super.visitFieldInsn(opcode, owner, name, descriptor);
+        if ((opcode == Opcodes.GETSTATIC || opcode == Opcodes.GETFIELD) && descriptor.equals(DESCRIPTOR)) {
+            replaceBy("secureRandom");
+        }
+    }
+
+    @Override
+    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+        justAllocated = false;
+        boolean constructs = name.equals("<init>") && allocated > 0;
+        if (owner.equals(TYPE) && (constructs || name.startsWith("getInstance"))) {
+            allocated -= constructs ? 1 : 0;
+            replaceBy("createdSecureRandom");
+        }
+    }
+
+    private void replaceBy(String method) {
+        super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.RECORDED, method, "(" + DESCRIPTOR + ")" + DESCRIPTOR, false);
+    }
+}
