@@ -114,7 +114,7 @@ public @interface Checkpointed {
     JournalMode journal() default JournalMode.AUTO;
 
     /** On a class that logs {@linkplain JournalMode#CALLS calls}: the action when a replayed call diverges. */
-    OnDivergence onDivergence() default OnDivergence.TELL;
+    OnDivergence onDivergence() default OnDivergence.LOG;
 
     /** As {@link #interval()}: sqrt(2 · cost · MTBF), by Young (CACM 1974), with Daly's correction (FGCS 2006). */
     long AUTO = -1;

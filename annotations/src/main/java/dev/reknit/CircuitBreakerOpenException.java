@@ -32,12 +32,12 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
 
     private static String message(String breaker, BreakerState state, Duration untilHalfOpen) {
         return switch (state) {
-            case FORCED_OPEN -> breaker + ": rejected, its circuit breaker is forced open; reset it to let calls pass";
+            case FORCED_OPEN -> breaker + ": rejected, its circuit breaker is forced open; reset it to admit calls";
             case HALF_OPEN ->
-                breaker + ": rejected, its circuit breaker is half-open and all trials are under way;"
-                        + " call again when they have ended";
+                breaker + ": rejected, its circuit breaker is half-open and all trial calls are in progress; retry"
+                        + " when they have finished";
             default ->
-                breaker + ": rejected, its circuit breaker is open; it is tried again in " + untilHalfOpen.toMillis()
+                breaker + ": rejected, its circuit breaker is open; the next trial is in " + untilHalfOpen.toMillis()
                         + "ms";
         };
     }

@@ -1,13 +1,13 @@
 package dev.reknit;
 
-/**
- * What becomes of an object when a {@link Journaled} call does something else when it is made again than it did at first, since something
- * besides its arguments and the object's state was not as it was.
- */
+/** The reaction when a replayed {@link Journaled} call has different effects than the original call. */
 public enum OnDivergence {
-    /** It is told as an error, once, and the object goes on with what the calls do now. The next checkpoint makes that final. */
+    /** An alias of {@link #LOG}. */
     TELL,
 
-    /** The object is not recovered: its constructor throws a {@link StateRecoveryException}, and what is in the store stays as it was. */
-    REFUSE
+    /** Fails recovery: the constructor throws {@link StateRecoveryException}, and the store stays unchanged. */
+    REFUSE,
+
+    /** Logs one error, and continues with the replayed state. The next checkpoint makes that state permanent. */
+    LOG
 }

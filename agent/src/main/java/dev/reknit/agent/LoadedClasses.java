@@ -99,7 +99,7 @@ final class LoadedClasses {
             outcome.refused(
                     type.getClassLoader(),
                     type.getName(),
-                    "the JVM does not take the change: " + refused + "; start the program with -javaagent");
+                    "the JVM rejected the retransformation: " + refused + "; start the program with -javaagent");
         }
     }
 }

@@ -137,7 +137,7 @@ final class Outcome {
             log.ruleWithoutEffect(
                     ClassLoader.getSystemClassLoader(),
                     each,
-                    "fits no class that was loaded; look for a misspelled name");
+                    "matches no class that was loaded; look for a misspelled name");
         }
         for (Problem each : rules.unmatched()) {
             log.ruleWithoutEffect(ClassLoader.getSystemClassLoader(), each.className(), each.message());

@@ -41,12 +41,11 @@ final class PlatformClasses {
     @Nullable
     String refusal(@Nullable Module module) {
         if (!seesRuntime) {
-            return "classes of the JDK do not find the runtime, for the application has Reknit's packages in a named module";
+            return "JDK classes cannot see the runtime, because the application has Reknit's packages in a"
+                    + " named module";
         }
         if (module != null && module.isNamed() && OWN_GROUND.contains(module.getName())) {
-            return "module "
-                    .concat(module.getName())
-                    .concat(" is what Reknit itself stands on; guard the code that calls it");
+            return "module ".concat(module.getName()).concat(" is used by Reknit itself; guard the code that calls it");
         }
         return null;
     }

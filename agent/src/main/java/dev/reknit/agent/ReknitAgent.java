@@ -53,7 +53,7 @@ public final class ReknitAgent {
     private static File self() throws URISyntaxException, IOException {
         var source = ReknitAgent.class.getProtectionDomain().getCodeSource();
         if (source == null) {
-            throw new IOException("the agent does not know its own jar");
+            throw new IOException("the agent cannot locate its own jar");
         }
         return new File(source.getLocation().toURI());
     }

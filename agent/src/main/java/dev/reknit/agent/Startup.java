@@ -24,7 +24,7 @@ public final class Startup {
     // Plain code: see ReknitAgent.
     public static synchronized void start(@Nullable String arguments, Instrumentation jvm, boolean attached) {
         if (installed) {
-            System.setProperty(ATTACHED, "the agent is at work in this JVM already; nothing changed");
+            System.setProperty(ATTACHED, "the agent is already running in this JVM; nothing changed");
             return;
         }
         installed = true;

@@ -127,7 +127,7 @@ final class WeavingTransformer implements ClassFileTransformer {
             outcome.refused(
                     audience,
                     name.replace('/', '.'),
-                    "left as it was, for the weaver failed: " + failure
+                    "left as it was, because the weaver failed: " + failure
                             + "; exclude the class, and report this with its class file");
         } catch (Throwable unsaid) {
             sayOnErrorStream(name);
@@ -179,8 +179,8 @@ final class WeavingTransformer implements ClassFileTransformer {
                     loader,
                     weaving.report().className(),
                     "its class loader, " + loader
-                            + ", has a copy of Reknit's classes of its own, or sees none; let it ask its parent for"
-                            + " dev.reknit first, or start the agent with the program");
+                            + ", has its own copy of Reknit's classes, or sees none; let it delegate dev.reknit to"
+                            + " its parent first, or start the agent with the program");
             return null;
         }
         modules.connect(module);

@@ -90,7 +90,7 @@ class AttachIT {
         assertThat(result.errors())
                 .as("as without the agent")
                 .contains("IllegalStateException: call 1")
-                .contains("has a copy of Reknit's classes of its own");
+                .contains("has its own copy of Reknit's classes");
     }
 
     @Test
@@ -102,7 +102,7 @@ class AttachIT {
         Result second = attach(program.pid(), "log=off").ok();
         program.type("go");
 
-        assertThat(second.out()).contains("at work in this JVM already");
+        assertThat(second.out()).contains("already running in this JVM");
         assertThat(program.end().ok().out()).endsWith("answer after 3\n");
     }
 

@@ -55,7 +55,7 @@ class CommandsIT {
         Result result = run("report", folder.resolve("absent.jar"));
 
         assertThat(result.exit()).isEqualTo(2);
-        assertThat(result.errors()).contains("absent.jar is not there");
+        assertThat(result.errors()).contains("absent.jar does not exist");
     }
 
     @Test

@@ -45,7 +45,7 @@ class DurableIT {
 
         assertThat(result.exit()).isNotZero();
         assertThat(result.errors())
-                .contains("com.acme.Shelf.put(Item) was not called, since what it changes would not be saved")
+                .contains("com.acme.Shelf.put(Item) was not called, since its changes would not be saved")
                 .contains("not possible in a loaded class: its objects would need members that it does not have; start"
                         + " the program with -javaagent, or weave it at build time");
         assertThat(folder.resolve("store")).doesNotExist();
@@ -57,10 +57,9 @@ class DurableIT {
 
         assertThat(result.exit()).isNotZero();
         assertThat(result.errors())
-                .contains(
-                        "objects of the class cannot be saved, for tracking is switched off, and what is saved is found"
-                                + " by it; switch it on")
-                .contains("com.acme.Shelf.put(Item) was not called, since what it changes would not be saved");
+                .contains("objects of the class cannot be saved, because tracking is switched off, and saving"
+                        + " depends on it; switch it on")
+                .contains("com.acme.Shelf.put(Item) was not called, since its changes would not be saved");
         assertThat(folder.resolve("store")).doesNotExist();
     }
 

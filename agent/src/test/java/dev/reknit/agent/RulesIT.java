@@ -105,9 +105,8 @@ class RulesIT {
 
         assertThat(result.out()).startsWith("answer after 3\n");
         assertThat(result.errors())
-                .contains(
-                        "code=AGENT_RULES_INVALID reason=extra.jar/reknit.rules:1: Retry.maxRetries = x: is not a value of it; allowed: numbers"
-                                + " of type int");
+                .contains("code=AGENT_RULES_INVALID reason=extra.jar/reknit.rules:1: Retry.maxRetries = x: is not a"
+                        + " valid value; allowed: numbers of type int");
     }
 
     @Test
@@ -154,7 +153,7 @@ class RulesIT {
                 .ok();
 
         assertThat(result.errors())
-                .contains(rules + ":2: contradicts " + rules + ":1, which comes first and wins")
+                .contains(rules + ":2: contradicts " + rules + ":1, which comes first and takes precedence")
                 .contains("selects no method; look for a misspelled name");
         assertThat(Files.readString(folder.resolve("report.txt")))
                 .contains("ask()  Retry(maxRetries=4, jitter=0, retryOn=IOException) [rule " + rules + ":1]");

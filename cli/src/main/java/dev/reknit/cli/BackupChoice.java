@@ -23,8 +23,8 @@ final class BackupChoice {
             names = "--at",
             paramLabel = "TIME",
             converter = PointInTime.Converter.class,
-            description =
-                    "The newest backup that had ended at an instant such as 2026-11-21T21:00. A store is restored to that instant, or to a position of its log.")
+            description = "The newest backup completed by an instant such as 2026-11-21T21:00. A store is"
+                    + " restored to that instant, or to a journal position.")
     private PointInTime at = PointInTime.NEWEST;
 
     @Option(
@@ -57,7 +57,7 @@ final class BackupChoice {
                         ? each.path() + " (by --backup " + each.backup().number() + ")"
                         : each.path() + "#" + each.sourceId() + " (host " + each.host() + ")"));
         if (sources.size() > 1) {
-            throw new CannotException("There are backups of several folders; say which by --of: "
+            throw new CannotException("There are backups of several folders; select one with --of: "
                     + Texts.plain(String.join(", ", sources.values())) + ".");
         }
         List<Backup> all = found.stream().map(BackupRepository.Details::backup).toList();

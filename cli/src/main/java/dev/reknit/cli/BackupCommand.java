@@ -65,22 +65,23 @@ final class BackupCommand implements Callable<Integer> {
             })
     private BackupKind kind = BackupKind.INCREMENTAL;
 
-    @Option(names = "--name", description = "A name to restore it by. --keep spares it; forget deletes it.")
+    @Option(names = "--name", description = "A name for the backup. --keep never deletes a named backup; forget does.")
     private String name = "";
 
     @Option(
             names = "--exclude",
             paramLabel = "PATTERN",
-            description = "Leaves out files and folders whose name or path it matches, such as '*.tmp' or 'target/**'.")
+            description = "Excludes files and folders whose name or path matches, such as '*.tmp' or 'target/**'.")
     private List<String> excluded = new ArrayList<>();
 
     @Option(
             names = "--keep",
             paramLabel = "RULES",
-            description = "Deletes the other backups of this source, such as 'within 2d, 7 daily, 12 monthly'.")
+            description = "The retention policy, such as 'within 2d, 7 daily, 12 monthly'. Other backups of this"
+                    + " source are deleted.")
     private @Nullable String keep;
 
-    @Option(names = "--max-rate", paramLabel = "MIB", description = "Limits reading to so many MiB per second.")
+    @Option(names = "--max-rate", paramLabel = "MIB", description = "Limits the read rate, in MiB per second.")
     private int maxRate;
 
     @Option(
@@ -94,7 +95,7 @@ final class BackupCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Lists the backups that --keep would delete, and changes nothing.")
     private boolean dryRun;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     private final List<String> problems = new ArrayList<>();
@@ -112,7 +113,7 @@ final class BackupCommand implements Callable<Integer> {
                     spec.commandLine(),
                     maxRate < 0
                             ? "--max-rate: allowed: 0 for no limit, or more"
-                            : "--name: " + name + " would be taken for the number of a backup; add a letter");
+                            : "--name: " + name + " would be mistaken for the number of a backup; add a letter");
         }
         StorePlace place = new StorePlace(source);
         Path path = place.pathIfAny();

@@ -12,8 +12,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "breaker",
         mixinStandardHelpOptions = true,
-        description =
-                "Forces a circuit breaker of a running program, or ends that. `status` lists them. A breaker appears with its first call; those of keys and objects are not among them.")
+        description = "Forces or resets a circuit breaker of a running application. `status` lists the"
+                + " breakers. A breaker appears with its first call; per-key and per-instance breakers are"
+                + " not listed.")
 final class BreakerCommand implements Callable<Integer> {
     /** What can be done, with the operation of the bean. */
     enum State {
@@ -32,7 +33,7 @@ final class BreakerCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "PID", description = "The number of the process.")
+    @Parameters(index = "0", paramLabel = "PID", description = "The process id.")
     private long pid;
 
     @Parameters(index = "1", paramLabel = "NAME", description = "The breaker, such as 'Prices.fetch(String)'.")
@@ -41,7 +42,8 @@ final class BreakerCommand implements Callable<Integer> {
     @Parameters(
             index = "2",
             paramLabel = "STATE",
-            description = "${COMPLETION-CANDIDATES}: rejects all calls, lets all pass, counts nothing, or as usual.")
+            description = "${COMPLETION-CANDIDATES}: reject all calls, admit all, admit all without recording, or"
+                    + " resume normal operation.")
     private State state = State.RESET;
 
     @Override

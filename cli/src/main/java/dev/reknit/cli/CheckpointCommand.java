@@ -19,27 +19,28 @@ import picocli.CommandLine.Spec;
         name = "checkpoint",
         mixinStandardHelpOptions = true,
         description = {
-            "Has a running program write checkpoints of its durable objects that were changed, or of those with a name, and waits for them.",
-            "Such as: reknit checkpoint 4711 Inventory north"
+            "Makes a running application checkpoint its changed durable objects, or the named ones, and"
+                    + " waits for the checkpoints.",
+            "Example: reknit checkpoint 4711 Inventory north"
         })
 final class CheckpointCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "PID", description = "The number of the process.")
+    @Parameters(index = "0", paramLabel = "PID", description = "The process id.")
     private long pid;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The name of the objects, or the end of it from a dot on; or one object as status names it.")
+            description = "The name of the objects, with or without its package; or one object as status prints it.")
     private @Nullable String name;
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "KEY", description = "The key of one of them.")
     private @Nullable String key;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override

@@ -25,8 +25,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Copies a store, which may be in use, into a new folder, and verifies the copy.",
-            "It has all that was acknowledged when the copying began. An encrypted store stays so; with its keys, more is verified.",
-            "What is not finished is damaged, so it is not taken for a copy."
+            "The copy contains every call acknowledged before it began. An encrypted store stays"
+                    + " encrypted; its keys allow a fuller verification.",
+            "An unfinished copy is reported as damaged, so it cannot be mistaken for a complete one."
         })
 final class CopyCommand implements Callable<Integer> {
     @Spec
@@ -39,10 +40,10 @@ final class CopyCommand implements Callable<Integer> {
             index = "1",
             paramLabel = "TARGET",
             converter = LocationArguments.Store.class,
-            description = "A folder that is empty, or not there yet, or the url of a database, with #NAME behind it.")
+            description = "A new or empty folder, or a database URL followed by #NAME.")
     private String target = "copy";
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override
@@ -98,7 +99,7 @@ final class CopyCommand implements Callable<Integer> {
             return;
         }
         if (!Files.isDirectory(folder)) {
-            throw new CannotException(folder + " is a file. Name a folder that is empty, or not there yet.");
+            throw new CannotException(folder + " is a file. Name a new or empty folder.");
         }
         try (Stream<Path> files = Files.list(folder)) {
             if (files.anyMatch(each -> !each.endsWith("lock"))) {
@@ -108,8 +109,7 @@ final class CopyCommand implements Callable<Integer> {
     }
 
     private static CannotException notFree(String place) {
-        return new CannotException(
-                "There is something in " + place + ". Name a folder that is empty, or not there yet.");
+        return new CannotException("There is something in " + place + ". Name a new or empty folder.");
     }
 
     private void tell(Verification found) {

@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
         name = "diff",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares two states of an object, by default the newest with the checkpoint before it, path by path:"
-                    + " + is there only in the later one, - only in the earlier one, ~ has another value.",
-            "Ends with 1 if there is a difference. Changes nothing; the store may be in use."
+            "Compares two states of an object, by default the newest with the preceding checkpoint, path"
+                    + " by path: + added, - removed, ~ changed.",
+            "Exits with 1 if there is a difference. Changes nothing; the store may be in use."
         })
 final class DiffCommand implements Callable<Integer> {
     @Spec
@@ -46,24 +46,23 @@ final class DiffCommand implements Callable<Integer> {
             names = "--from-at",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description = "The earlier state, at a time or a position of the log.")
+            description = "The earlier state, at a time or a journal position.")
     private @Nullable PointInTime fromAt;
 
     @Option(
             names = "--to-at",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description = "The later state, at a time or a position of the log.")
+            description = "The later state, at a time or a journal position.")
     private @Nullable PointInTime toAt;
 
     @Option(
             names = "--depth",
             paramLabel = "N",
-            description =
-                    "How many levels are compared path by path; of what is deeper, it is said in how many places it differs.")
+            description = "The number of levels to compare path by path; deeper differences are only counted.")
     private int depth = Integer.MAX_VALUE;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     private final Map<String, String> added = new LinkedHashMap<>();

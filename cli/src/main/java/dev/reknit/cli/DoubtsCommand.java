@@ -27,14 +27,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code reknit doubts FOLDER}. */
+/** {@code reknit in-doubt FOLDER}. */
 @Command(
-        name = "doubts",
+        name = "in-doubt",
+        aliases = "doubts",
         mixinStandardHelpOptions = true,
         description = {
-            "Lists calls of atomic methods of which a store does not know whether they are kept: a database or another store has decided that.",
-            "The program asks it at its next start, so usually there is nothing to do.",
-            "Only if that is lost for good, end a doubt by --keep or --drop. Nobody checks then whether the other side has done the same."
+            "Lists in-doubt transactions: atomic calls that are prepared in this store, and decided by a"
+                    + " database or another store.",
+            "The application resolves them at its next start, so usually there is nothing to do.",
+            "Use --commit or --rollback only if the deciding side is permanently lost. Reknit cannot check"
+                    + " that both sides then agree."
         })
 final class DoubtsCommand implements Callable<Integer> {
     @Spec
@@ -46,23 +49,21 @@ final class DoubtsCommand implements Callable<Integer> {
     @ArgGroup
     private @Nullable Answer answer;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     /** What the user knows of one. */
     private static final class Answer {
         @Option(
-                names = "--keep",
+                names = {"--commit", "--keep"},
                 paramLabel = "ID",
-                description =
-                        "The call has happened: its objects get what it has made of them. The store must not be in use.")
+                description = "Commits the transaction. The store must not be in use.")
         private @Nullable UUID kept;
 
         @Option(
-                names = "--drop",
+                names = {"--rollback", "--drop"},
                 paramLabel = "ID",
-                description =
-                        "The call has not happened: its objects stay as they were before. The store must not be in use.")
+                description = "Rolls back the transaction. The store must not be in use.")
         private @Nullable UUID dropped;
     }
 
@@ -109,7 +110,7 @@ final class DoubtsCommand implements Callable<Integer> {
             UnitRecord end = doubt.as(known.kept != null ? Kind.FINISHED : Kind.DROPPED);
             long unused = store.append(RecordType.UNIT, end::write, Durability.SYNC);
             if (!json) {
-                out.println(Texts.plain(doubt.method()) + (known.kept != null ? " is kept." : " has not happened."));
+                out.println(Texts.plain(doubt.method()) + (known.kept != null ? " is committed." : " is rolled back."));
             }
         }
     }

@@ -16,20 +16,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "events",
         mixinStandardHelpOptions = true,
-        description =
-                "Shows the latest events of a running program. It keeps them from the first time that they are asked for.")
+        description = "Shows the latest events of a running application. Recording starts the first time this"
+                + " command is run.")
 final class EventsCommand implements Callable<Integer> {
     private static final long PAUSE_MILLIS = 500;
 
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "PID", description = "The number of the process.")
+    @Parameters(paramLabel = "PID", description = "The process id.")
     private long pid;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Go on until the program ends, or this command is interrupted.")
+            description = "Follows new events until the application exits or this command is interrupted.")
     private boolean follow;
 
     @Override
@@ -38,7 +38,7 @@ final class EventsCommand implements Callable<Integer> {
         try (LiveProcess process = LiveProcess.of(pid)) {
             long latest = print(process.eventsAfter(0), out);
             if (latest == 0) {
-                spec.commandLine().getErr().println("No events yet; the program keeps them from now on.");
+                spec.commandLine().getErr().println("No events yet; the application records them from now on.");
             }
             while (follow) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

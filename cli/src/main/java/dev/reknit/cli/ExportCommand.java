@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Writes the acknowledged states of all objects, or of those with a name, as JSON: a line for each object.",
             "Reports on stderr the objects with pending commands, and those whose state is not retained.",
-            "Ends with 1 if the store is damaged. Changes nothing; the store may be in use."
+            "Exits with 1 if the store is damaged. Changes nothing; the store may be in use."
         })
 final class ExportCommand implements Callable<Integer> {
     @Spec
@@ -34,10 +34,10 @@ final class ExportCommand implements Callable<Integer> {
             names = "--at",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description = "The states at a time, local without an offset, or at a position of the log.")
+            description = "The states at a time, local without an offset, or at a journal position.")
     private PointInTime at = PointInTime.NEWEST;
 
-    @Option(names = "--json", description = "What is done in any case.")
+    @Option(names = "--json", description = "Has no effect: the output is always JSON.")
     private boolean json;
 
     private boolean anyPending;

@@ -13,7 +13,11 @@ import picocli.CommandLine.Parameters;
 /** {@code reknit files TARGET [PATH]}. */
 @Command(name = "files", mixinStandardHelpOptions = true, description = "Lists the files in a backup.")
 final class FilesCommand extends RepositoryCommand {
-    @Parameters(index = "1", arity = "0..1", paramLabel = "PATH", description = "A file or folder, from the source.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PATH",
+            description = "A file or folder, relative to the source.")
     private String path = "";
 
     @Mixin

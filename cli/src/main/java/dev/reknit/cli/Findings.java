@@ -44,7 +44,7 @@ record Findings(
         } catch (RuntimeException nonsense) {
             if (verification.isDamaged()) {
                 return new Findings(
-                        verification, List.of(), List.of(), List.of(), "what is left does not fit together");
+                        verification, List.of(), List.of(), List.of(), "the remaining files are inconsistent");
             }
             throw nonsense;
         }
@@ -56,7 +56,7 @@ record Findings(
         return gaps.entrySet().stream()
                 .map(each -> Texts.object(each.getKey()) + ": the commit at position " + each.getValue()
                         + " builds on a missing checkpoint. Restore that, or lose the changes since with"
-                        + " reknit.store.<name>.giveUp = " + each.getValue())
+                        + " reknit.store.<name>.skipEntries = " + each.getValue())
                 .toList();
     }
 

@@ -28,7 +28,7 @@ final class ForgetCommand extends RepositoryCommand {
     @Parameters(index = "1..*", paramLabel = "BACKUP", description = "The number or the name of a backup.")
     private List<String> wanted = new ArrayList<>();
 
-    @Option(names = "--dry-run", description = "Says which backups would be deleted, and changes nothing.")
+    @Option(names = "--dry-run", description = "Lists the backups that would be deleted, and changes nothing.")
     private boolean dryRun;
 
     @Override

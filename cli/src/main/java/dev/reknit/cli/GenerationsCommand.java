@@ -28,7 +28,7 @@ final class GenerationsCommand implements Callable<Integer> {
             description = SiteArguments.DESCRIPTION)
     private String site = "";
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override

@@ -40,8 +40,8 @@ final class GoodCopies {
     static void refuseReplica(@Nullable Path folder) {
         if (folder != null && Files.isRegularFile(folder.resolve("member")) && !new StorePlace(folder).isStore()) {
             throw new CannotException(
-                    folder
-                            + " belongs to a member of a replicated group. Start that: it checks its files, and takes what is damaged from the other members.");
+                    folder + " belongs to a member of a replicated group. Start that: it checks its files, and"
+                            + " replaces damaged data from the other members.");
         }
     }
 }

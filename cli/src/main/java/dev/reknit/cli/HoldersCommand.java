@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
         name = "holders",
         mixinStandardHelpOptions = true,
         description = {
-            "Lists who has which store, object, lock and lead in a database or a folder of locks, with the tokens that rise from one holder to the next.",
+            "Lists the holders of stores, objects, locks and leaderships in a database or a lock folder,"
+                    + " with their fencing tokens.",
             "Changes nothing."
         })
 final class HoldersCommand implements Callable<Integer> {
@@ -34,10 +35,10 @@ final class HoldersCommand implements Callable<Integer> {
             index = "0",
             paramLabel = "PLACE",
             converter = LocationArguments.Store.class,
-            description = "The url of the database, or the folder of locks.")
+            description = "The URL of the database, or the folder of locks.")
     private String place = "";
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override
@@ -53,7 +54,7 @@ final class HoldersCommand implements Callable<Integer> {
             out.println(Json.of(
                     Map.of("holders", all.stream().map(HoldersCommand::asMap).toList())));
         } else if (all.isEmpty()) {
-            out.println("Nobody has anything there.");
+            out.println("There are no holders.");
         } else {
             Table table = new Table("WHAT", ">TOKEN", "UNTIL", "HOLDER");
             all.forEach(each ->

@@ -114,7 +114,7 @@ final class Holdings {
             objects.stream()
                     .filter(each -> changed.contains(each.identity()))
                     .forEach(each -> to.println(each + ": " + Texts.plain(unit.method())
-                            + " is in doubt, and not included. See: reknit doubts"));
+                            + " is in doubt, and not included. See: reknit in-doubt"));
         }
     }
 

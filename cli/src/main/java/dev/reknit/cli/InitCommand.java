@@ -9,8 +9,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "init",
         mixinStandardHelpOptions = true,
-        description =
-                "Declares a place to be a backup repository, so that backups go there although an earlier one is lost.")
+        description = "Initializes a backup repository, so that backups can resume after an earlier repository"
+                + " was lost.")
 final class InitCommand extends RepositoryCommand {
     @Override
     public Integer call() {

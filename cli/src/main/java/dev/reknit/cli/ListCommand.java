@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "list",
         mixinStandardHelpOptions = true,
         description = {
-            "Lists the objects in a store, with their checkpoints and what the journal has of them.",
+            "Lists the objects in a store, with their checkpoints and journal entries.",
             "Changes nothing; the store may be in use."
         })
 final class ListCommand implements Callable<Integer> {
@@ -34,7 +34,7 @@ final class ListCommand implements Callable<Integer> {
     @Mixin
     private StoreArguments arguments = new StoreArguments();
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override

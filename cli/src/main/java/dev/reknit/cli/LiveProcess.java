@@ -116,7 +116,7 @@ final class LiveProcess implements AutoCloseable {
         try {
             connection.invoke(bean, operation, new Object[0], new String[0]);
         } catch (JMException failure) {
-            throw new CannotException("Process " + pid + " did not do it: " + failure.getMessage());
+            throw new CannotException("Process " + pid + " failed to run the command: " + failure.getMessage());
         }
     }
 
@@ -152,8 +152,8 @@ final class LiveProcess implements AutoCloseable {
                 break;
             }
         }
-        throw new CannotException("Process " + pid + " tells of no events. It has to have guarded methods that were"
-                + " called, and this release of Reknit.");
+        throw new CannotException("Process " + pid
+                + " publishes no events. It needs this release of Reknit, and a guarded method that was called.");
     }
 
     private static Set<ObjectName> named(MBeanServerConnection connection, String pattern) throws IOException {

@@ -18,9 +18,10 @@ import picocli.CommandLine.Spec;
         name = "log",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows each call in the log of a store with its time, method, changes and stored arguments,"
-                    + " and when the application started and stopped.",
-            "Ends with 1 if the log is damaged; what is before the damage is shown. Changes nothing; the store may be in use."
+            "Shows each call in the journal of a store with its time, method, changes and stored"
+                    + " arguments, and when the application started and stopped.",
+            "Exits with 1 if the journal is damaged, after showing the entries before the damage."
+                    + " Changes nothing; the store may be in use."
         })
 final class LogCommand implements Callable<Integer> {
     @Spec
@@ -33,21 +34,21 @@ final class LogCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description =
-                    "Nothing before a time such as 2026-11-21T21:00:00Z, 2026-11-21 21:00 or 2026-11-21, or before a position.")
+            description = "Starts at a time such as 2026-11-21T21:00:00Z, 2026-11-21 21:00 or 2026-11-21, or"
+                    + " at a position.")
     private @Nullable PointInTime from;
 
     @Option(
             names = "--to",
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
-            description = "Nothing after it.")
+            description = "Stops at this time or position.")
     private PointInTime to = PointInTime.NEWEST;
 
-    @Option(names = "--last", paramLabel = "N", description = "Only the last N of what would be shown.")
+    @Option(names = "--last", paramLabel = "N", description = "Shows only the last N matching entries.")
     private int last = Integer.MAX_VALUE;
 
-    @Option(names = "--json", description = "One JSON object on each line, with all changes and whole values.")
+    @Option(names = "--json", description = "Prints one JSON object per line, with all changes and whole values.")
     private boolean json;
 
     @Override
@@ -71,7 +72,7 @@ final class LogCommand implements Callable<Integer> {
                             shown,
                             json ? event -> out.println(Json.of(LogJson.of(event))) : text::print));
             if (!json && !text.printedAny()) {
-                out.println("There is nothing of this in the log.");
+                out.println("The journal has no matching entries.");
             }
             String damage = object.damage(store);
             if (damage != null) {

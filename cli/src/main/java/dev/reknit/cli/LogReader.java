@@ -133,7 +133,7 @@ final class LogReader implements RecordReader {
         State arguments = null;
         String unreadable = "";
         if (method == null || by == null) {
-            unreadable = "what declares it is in a part of the log that is not there any more";
+            unreadable = "its declaration is in a pruned part of the journal";
         } else {
             try {
                 arguments = arguments(by.classes, method, bytes(data), ofState);

@@ -90,15 +90,15 @@ final class LogText {
                     + (commit.method() == null ? "(no journaled call)" : Texts.plain(commit.method()))
                     + (commit.arguments() == null ? "" : StateLine.of(commit.arguments()));
         }
-        String object = event.object() == null ? "an object that is not known any more" : Texts.object(event.object());
+        String object = event.object() == null ? "an unknown object" : Texts.object(event.object());
         if (event instanceof LogEvent.Abort abort) {
-            return object + ": the call at " + abort.call() + " did not happen";
+            return object + ": the call at " + abort.call() + " was rolled back";
         }
         LogEvent.Call call = (LogEvent.Call) event;
         String method = call.method() == null ? "a call" : Texts.plain(call.method());
         String version = call.version() > 1 ? " version " + call.version() : "";
         String arguments = call.arguments() == null ? " (" + call.unreadable() + ")" : StateLine.of(call.arguments());
-        String mark = call.mark() == null ? "" : "  did not happen: mark at " + call.mark();
+        String mark = call.mark() == null ? "" : "  rolled back: mark at " + call.mark();
         return object + " " + method + version + arguments + mark;
     }
 
@@ -110,8 +110,8 @@ final class LogText {
                 + switch (unit.kind()) {
                     case DECIDED -> stores.isEmpty() ? "" : "; and objects in " + stores;
                     case PREPARED -> "  prepared; store " + stores + " decides";
-                    case FINISHED -> "  is kept, as store " + stores + " has decided";
-                    case DROPPED -> "  did not happen";
+                    case FINISHED -> "  committed, as store " + stores + " has decided";
+                    case DROPPED -> "  rolled back";
                 };
     }
 
@@ -119,13 +119,13 @@ final class LogText {
         String before = run.failures() == 0
                 ? ""
                 : run.failures() == 1
-                        ? "; 1 before did not end in good order"
-                        : "; " + run.failures() + " before did not end in good order";
+                        ? "; 1 before did not shut down cleanly"
+                        : "; " + run.failures() + " before did not shut down cleanly";
         if (!run.began()) {
-            return "the run ended in good order; all runs took " + time(run.millis());
+            return "the run shut down cleanly; all runs took " + time(run.millis());
         }
         return run.afterFailure()
-                ? "a run began, after one that did not end in good order" + (run.failures() > 1 ? before : "")
+                ? "a run began, after one that did not shut down cleanly" + (run.failures() > 1 ? before : "")
                 : "a run began" + before;
     }
 

@@ -92,8 +92,10 @@ final class Losses {
         NavigableSet<Long> known = calls.getOrDefault(holding.identity(), new TreeSet<>());
         boolean anyKept = known.stream().anyMatch(this::isKept);
         if (base == null && !fromBirth) {
-            return "no whole checkpoint of " + holding + " is left, nor its first call: "
-                    + (anyKept ? "it cannot be recovered, and its constructor will throw" : "it will begin anew");
+            return "no intact checkpoint of " + holding + " is left, nor its first call: "
+                    + (anyKept
+                            ? "it cannot be recovered, and its constructor will throw"
+                            : "it will start from its initial state");
         }
         NavigableSet<Long> needed = base == null ? known : known.tailSet(base.position(), false);
         List<Long> lost = needed.stream()
@@ -104,7 +106,7 @@ final class Losses {
         String from = base == null ? "its first call" : "checkpoint " + base.number();
         if (lost.isEmpty()) {
             return older
-                    ? holding + " goes on from " + from
+                    ? holding + " continues from " + from
                             + ", with the calls after it: it loses nothing that is journaled"
                     : null;
         }
@@ -115,7 +117,7 @@ final class Losses {
         return gap
                 ? holding + " loses " + them
                         + ", which later calls build on: it cannot be recovered, and its constructor will throw"
-                : holding + " loses " + them + "; it goes on from " + from;
+                : holding + " loses " + them + "; it continues from " + from;
     }
 
     private @Nullable Checkpoint base(StoredObject holding) {

@@ -16,7 +16,7 @@ final class ObjectArguments extends StoreArguments {
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The name of the object, or the end of it from a dot on. Not needed where there is only one.")
+            description = "The name of the object, with or without its package. Optional if there is only one.")
     private @Nullable String name;
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "KEY", description = "Its key, if it has one.")

@@ -62,7 +62,7 @@ record PointInTime(Instant begin, Instant end, long position, String text, boole
                 store.snapshots().stream().mapToLong(Snapshot::position).max().orElse(0);
         last = Math.max(last, store.durable());
         if (!isTime() && position > last) {
-            throw new CannotException("There is no position " + position + " yet: the log ends at " + last
+            throw new CannotException("There is no position " + position + " yet: the journal ends at " + last
                     + ". A time is written as 2026-11-21T21:00, a date as 2026-11-21.");
         }
     }
@@ -99,8 +99,7 @@ record PointInTime(Instant begin, Instant end, long position, String text, boole
                     return time(time);
                 }
             } catch (DateTimeException noSuchTime) {
-                throw new TypeConversionException(
-                        "'" + text + "' is no time that there is: " + noSuchTime.getMessage());
+                throw new TypeConversionException("'" + text + "' is not a valid time: " + noSuchTime.getMessage());
             }
             throw new TypeConversionException(
                     "'" + text

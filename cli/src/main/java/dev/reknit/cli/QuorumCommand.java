@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Creates a quorum of folders and databases, shows it, or changes its members while it is used.",
-            "status ends with 1 if a member does not count. If a change is interrupted, run it again."
+            "status exits with 1 if a member is unavailable. If a change is interrupted, run it again."
         })
 final class QuorumCommand implements Callable<Integer> {
     enum Action {
@@ -51,17 +51,17 @@ final class QuorumCommand implements Callable<Integer> {
             index = "1",
             paramLabel = "MEMBERS",
             converter = LocationArguments.Members.class,
-            description = "Folders and urls of databases, with commas between.")
+            description = "A comma-separated list of folders and database URLs.")
     private String members = "";
 
     @Parameters(
             index = "2..*",
             paramLabel = "STORE",
             converter = LocationArguments.Address.class,
-            description = "The one to admit or to remove; to replace, the old one and the new one.")
+            description = "The member to admit or remove; for replace, the old and the new member.")
     private List<String> stores = new ArrayList<>();
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override

@@ -61,11 +61,11 @@ final class Refusals implements IExecutionExceptionHandler, IParameterExceptionH
             return String.valueOf(failure.getMessage());
         }
         if (failure instanceof NoSuchFileException gone) {
-            return gone.getFile() + " was there a moment ago, and is not any more. Try again.";
+            return gone.getFile() + " disappeared while it was being read. Try again.";
         }
         return failure instanceof IOException
                 ? "Cannot read it: " + failure.getMessage() + "."
-                : "It failed by an error of its own, which --verbose tells more of: " + failure;
+                : "Internal error; run with --verbose for details: " + failure;
     }
 
     @Override

@@ -19,7 +19,7 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "reknit",
         description =
-                "Looks into the stores of durable objects, copies and repairs them, and asks running programs for checkpoints.",
+                "Inspects, backs up, restores and repairs stores, and monitors and operates running applications.",
         subcommands = {
             ListCommand.class,
             ShowCommand.class,
@@ -57,10 +57,10 @@ import picocli.CommandLine.ScopeType;
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done, and nothing found that needs attention",
-            "1:done, and something found: damage, a difference",
+            "0:success, and nothing needs attention",
+            "1:completed, and found damage or a difference",
             "2:wrong arguments",
-            "3:it cannot be done: no such store or object, wrong key, damage in the way"
+            "3:failed: no such store or object, a wrong key, or damage"
         })
 public final class Reknit {
     /** Something was found. */
@@ -129,7 +129,7 @@ public final class Reknit {
         @Option(
                 names = "--verbose",
                 scope = ScopeType.INHERIT,
-                description = "Tell what the runtime logs, and where an error came from.")
+                description = "Prints the runtime's log, and stack traces of errors.")
         private boolean verbose;
     }
 

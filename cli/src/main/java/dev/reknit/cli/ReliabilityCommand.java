@@ -25,37 +25,40 @@ import picocli.CommandLine.Spec;
         name = "reliability",
         mixinStandardHelpOptions = true,
         description = {
-            "Tells how often guarded methods, and the instances behind redundant fields, failed in a running program, and",
-            "what follows from that: mean times between failures and to repair, and availability."
+            "Reports the failures of guarded methods and pool instances in a running application, with their",
+            "mean time between failures (MTBF), mean time to repair (MTTR), and availability."
         })
 final class ReliabilityCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "PID", description = "The number of the process.")
+    @Parameters(paramLabel = "PID", description = "The process id.")
     private long pid;
 
     @Option(
             names = "--hours",
             paramLabel = "N",
             defaultValue = "24",
-            description = "For what time the probability to work without a failure is told. Default: ${DEFAULT-VALUE}.")
+            description = "The period for which the probability of no failure is estimated. Default: ${DEFAULT-VALUE}.")
     private double hours;
 
     @Option(
             names = "--confidence",
             paramLabel = "SHARE",
             defaultValue = "0.9",
-            description = "How likely the bounds hold the true values. Default: ${DEFAULT-VALUE}.")
+            description = "The confidence level of the bounds. Default: ${DEFAULT-VALUE}.")
     private double confidence;
 
-    @Option(names = "--last", paramLabel = "MINUTES", description = "Only what was seen lately, in 1 to 1440 minutes.")
+    @Option(names = "--last", paramLabel = "MINUTES", description = "Considers only the last 1 to 1440 minutes.")
     private @Nullable Long last;
 
-    @Option(names = "--plot", paramLabel = "FOLDER", description = "Write a picture of each, as SVG.")
+    @Option(
+            names = "--plot",
+            paramLabel = "FOLDER",
+            description = "Writes an SVG plot for each method, pool and instance.")
     private @Nullable Path plots;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override

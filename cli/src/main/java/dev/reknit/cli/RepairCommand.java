@@ -34,11 +34,12 @@ import picocli.CommandLine.Spec;
         name = "repair",
         mixinStandardHelpOptions = true,
         description = {
-            "Makes of a damaged store one that can be opened, giving up as little as can be. Says what it would do, and asks.",
-            "Nothing is deleted: what is given up stays in the folder as *.damaged. The store must not be in use.",
-            "With --from, damaged files are first replaced by those of backups. Of a folder of backups, damaged pieces are set aside, so that the"
-                    + " next backup stores them again.",
-            "Objects of which nothing is left begin anew; to find them in an encrypted store takes its keys."
+            "Repairs a damaged store, discarding as little as possible. Prints its plan, and asks for"
+                    + " confirmation.",
+            "Nothing is deleted: discarded files stay in the folder as *.damaged. The store must not be in use.",
+            "With --from, damaged files are first restored from backups. In a backup repository, damaged"
+                    + " chunks are quarantined, so that the next backup stores them again.",
+            "Objects with no remaining data are reset; finding them in an encrypted store requires its keys."
         })
 final class RepairCommand implements Callable<Integer> {
     @Spec
@@ -49,7 +50,7 @@ final class RepairCommand implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask.")
+            description = "Skips the confirmation.")
     private boolean yes;
 
     @Option(
@@ -58,7 +59,7 @@ final class RepairCommand implements Callable<Integer> {
             description = "A repository with backups of the store, to repair it from.")
     private @Nullable BackupTarget backups;
 
-    @Option(names = "--json", description = "One JSON object; asks nothing, and does nothing without --yes.")
+    @Option(names = "--json", description = "Prints one JSON object; never prompts, and changes nothing without --yes.")
     private boolean json;
 
     @Override
@@ -116,7 +117,8 @@ final class RepairCommand implements Callable<Integer> {
                 out.println(
                         damage.isEmpty()
                                 ? "Nothing is wrong."
-                                : "Damaged packs are set aside, and nothing was deleted. Now back up again: what is still there is stored anew.");
+                                : "Damaged packs are set aside, and nothing was deleted. Now back up"
+                                        + " again, to replace their data from the source.");
             }
             return damage.isEmpty() ? 0 : Reknit.FOUND;
         }
@@ -130,9 +132,9 @@ final class RepairCommand implements Callable<Integer> {
                 Findings findings = Findings.of(folder, arguments.keys());
                 Map<String, Long> found = GoodCopies.in(repository, folder, findings, false);
                 if (!json) {
-                    found.forEach((file, backup) -> out.println(file + " is whole in backup " + backup));
+                    found.forEach((file, backup) -> out.println(file + " is intact in backup " + backup));
                 }
-                isMended = !found.isEmpty() && (yes || !json && isAnswered("Take it from there? [y/N] ", out));
+                isMended = !found.isEmpty() && (yes || !json && isAnswered("Restore it from there? [y/N] ", out));
                 if (isMended) {
                     Map<String, Long> unused = GoodCopies.in(repository, folder, findings, true);
                 }
@@ -153,26 +155,25 @@ final class RepairCommand implements Callable<Integer> {
         try (StoreView view = arguments.view()) {
             return Losses.of(view, found, plan);
         } catch (CannotException noKeys) {
-            return List.of(
-                    "which objects lose what is not known without the keys: --key-file FILE or --key-variable NAME");
+            return List.of("the losses of each object cannot be determined without the keys: --key-file FILE or"
+                    + " --key-variable NAME");
         }
     }
 
     private static void print(Verification found, Repair.Plan plan, List<String> losses, PrintWriter out) {
         out.println("Repairing it means:");
-        plan.files().forEach(each -> out.println("- " + each + " is given up; a copy stays as " + each + ".damaged"));
+        plan.files().forEach(each -> out.println("- " + each + " is discarded; a copy stays as " + each + ".damaged"));
         if (plan.last() < plan.first()) {
-            out.println(
-                    "- the log begins anew at position " + plan.first() + ", and nothing that stands in it is kept");
+            out.println("- the journal restarts at position " + plan.first() + ", and all its entries are discarded");
         } else if (plan.files().stream().anyMatch(each -> each.endsWith(".log"))) {
-            out.println("- the log goes from position " + plan.first() + " to " + plan.last()
-                    + ", and what else stood in it is lost");
+            out.println("- the journal goes from position " + plan.first() + " to " + plan.last()
+                    + ", and its other entries are lost");
         }
         losses.forEach(each -> out.println("- " + each));
         boolean isUnread = found.flaws().stream().anyMatch(each -> each.file().endsWith(".log"));
         if (isUnread) {
-            out.println("- calls in the damaged part behind position " + found.last()
-                    + " cannot be read; whose they were is not known, but what checkpoints tell is kept");
+            out.println("- calls in the damaged part after position " + found.last()
+                    + " cannot be read; their objects are unknown, but changes contained in checkpoints are kept");
         } else if (losses.isEmpty()) {
             out.println("- of the objects that are known, none loses anything");
         }
@@ -183,8 +184,8 @@ final class RepairCommand implements Callable<Integer> {
         left.missing().forEach(each -> out.println(each.file() + " is missing: " + each.text() + "."));
         return isAnswered(
                 left.lost().isEmpty()
-                        ? "Go on without? Otherwise put copies of the files back. [y/N] "
-                        : "Begin anew? Otherwise put copies of the files back. [y/N] ",
+                        ? "Continue without it? Otherwise restore the files from a copy. [y/N] "
+                        : "Reset to the initial state? Otherwise restore the files from a copy. [y/N] ",
                 out);
     }
 
@@ -204,8 +205,8 @@ final class RepairCommand implements Callable<Integer> {
         report.setAside().forEach(each -> out.println("set aside: " + each));
         Verification after = report.after();
         int count = after.snapshots().size();
-        out.println((after.isDamaged() ? "Not all could be repaired: " : "Repaired: ") + "the log ends at position "
-                + after.last() + ", " + (count == 1 ? "1 checkpoint is" : count + " checkpoints are") + " whole.");
+        out.println((after.isDamaged() ? "Not all could be repaired: " : "Repaired: ") + "the journal ends at position "
+                + after.last() + ", " + (count == 1 ? "1 checkpoint is" : count + " checkpoints are") + " intact.");
         after.flaws()
                 .forEach(each ->
                         out.println("DAMAGED  " + each.file() + ", byte " + each.offset() + ": " + each.text()));

@@ -21,7 +21,7 @@ abstract class RepositoryCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     BackupTarget target;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     boolean json;
 
     final PrintWriter out() {

@@ -36,7 +36,8 @@ final class RestoreCommand extends RepositoryCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "PATH|NAME",
-            description = "A file or folder, from the source, or the name of a durable object; by default everything.")
+            description = "A file or folder, relative to the source, or the name of a durable object; by default"
+                    + " everything.")
     private String path = "";
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "KEY", description = "The key of the object, if it has one.")

@@ -31,7 +31,7 @@ final class ShowCommand implements Callable<Integer> {
     @Mixin
     private WhenArguments when = new WhenArguments();
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Option(names = "--depth", paramLabel = "N", description = "How many levels are shown; 100 by default.")
@@ -63,7 +63,7 @@ final class ShowCommand implements Callable<Integer> {
             if (calls > 0) {
                 out.println(
                         (calls == 1 ? "1 call after this checkpoint is" : calls + " calls after this checkpoint are")
-                                + " in the log: " + log);
+                                + " in the journal: " + log);
             } else if (shown.pendingCommands() > 0) {
                 out.println(shown.pending() + " See: " + log);
             }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 /** Which site a command fetches from, and where to. */
 final class SiteArguments {
-    static final String DESCRIPTION = "Where the store is shipped to: a folder, sftp://… or s3://….";
+    static final String DESCRIPTION = "The site that the store is shipped to: a folder, sftp://… or s3://….";
 
     static final String REPOSITORY =
             "One of the repositories shipped to a site, from reknit generations; by default the latest.";
@@ -35,8 +35,7 @@ final class SiteArguments {
             names = "--to",
             paramLabel = "FOLDER",
             converter = LocationArguments.Store.class,
-            description =
-                    "The folder of the store at this place, or the url of its database: a standby's, or an empty one.")
+            description = "The local folder or database URL of the store: an existing standby, or an empty one.")
     @Nullable
     String to;
 
@@ -58,7 +57,7 @@ final class SiteArguments {
     @Nullable
     String generation;
 
-    @Option(names = "--json", description = "One JSON object on each line.")
+    @Option(names = "--json", description = "Prints one JSON object per line.")
     boolean json;
 
     Standby standby() {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "standby",
         mixinStandardHelpOptions = true,
         description = {
-            "Keeps a folder up to date with a store that is shipped, so that it can be read, and a take-over is quick.",
+            "Keeps a local standby of a shipped store up to date, for reads and a fast takeover.",
             "Polls until the folder has taken over. Changes nothing at the site."
         })
 final class StandbyCommand implements Callable<Integer> {
@@ -33,7 +33,7 @@ final class StandbyCommand implements Callable<Integer> {
     @Mixin
     private SiteArguments arguments = new SiteArguments();
 
-    @Option(names = "--once", description = "End when the folder is up to date.")
+    @Option(names = "--once", description = "Exits when the folder is up to date.")
     private boolean once;
 
     @Option(names = "--every", paramLabel = "SECONDS", description = "The pause between polls. Default: 1.")
@@ -44,7 +44,8 @@ final class StandbyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (arguments.to == null && arguments.backups == null) {
-            throw new ParameterException(spec.commandLine(), "Say where to: --to FOLDER, --backups FOLDER, or both");
+            throw new ParameterException(
+                    spec.commandLine(), "Specify a destination: --to FOLDER, --backups FOLDER, or both");
         }
         try (Standby standby = arguments.standby()) {
             update(standby);
@@ -68,7 +69,7 @@ final class StandbyCommand implements Callable<Integer> {
             } catch (StoreException e) {
                 if (!Objects.equals(trouble, e.getMessage()) && !hasTakenOver()) {
                     trouble = e.getMessage();
-                    spec.commandLine().getErr().println("reknit: " + trouble + " It is tried again.");
+                    spec.commandLine().getErr().println("reknit: " + trouble + " Retrying.");
                     spec.commandLine().getErr().flush();
                 }
             }

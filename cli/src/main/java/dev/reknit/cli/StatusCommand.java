@@ -22,8 +22,9 @@ import picocli.CommandLine.Spec;
         name = "status",
         mixinStandardHelpOptions = true,
         description = {
-            "Tells how things stand with a running program: guarded methods, breakers, limits, pools and durable objects.",
-            "Ends with 1 if one of its stores has ended by a failure."
+            "Shows the status of a running application: guarded methods, breakers, limits, pools and"
+                    + " durable objects.",
+            "Exits with 1 if one of its stores has failed."
         })
 final class StatusCommand implements Callable<Integer> {
     /** The attributes that are shown of each type of bean. */
@@ -43,10 +44,10 @@ final class StatusCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "PID", description = "The number of the process.")
+    @Parameters(paramLabel = "PID", description = "The process id.")
     private long pid;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override
@@ -56,9 +57,9 @@ final class StatusCommand implements Callable<Integer> {
             String program = process.program();
             if (stores.isEmpty() && program.isEmpty()) {
                 throw new CannotException("Process " + pid
-                        + " has no method that Reknit guards, and no store of durable objects open. A method counts from"
-                        + " half a second after the first one needed its policies, and with -Dreknit/jmx/enabled=false"
-                        + " nothing does.");
+                        + " has no method that Reknit guards, and no store of durable objects open. Methods appear"
+                        + " half a second after the first one needs its policies, and never with"
+                        + " -Dreknit/jmx/enabled=false.");
             }
             PrintWriter out = spec.commandLine().getOut();
             if (json) {
@@ -75,8 +76,7 @@ final class StatusCommand implements Callable<Integer> {
                     print(process, each.getKey(), each.getValue(), out);
                 }
                 if (!countsSuccesses(process)) {
-                    out.println(
-                            "Calls that succeed at once are not counted, since nobody reads the program's metrics.");
+                    out.println("Calls that succeed at once are not counted, since no metrics reader is active.");
                 }
                 stores.forEach((name, store) -> print(name, store, out));
             }
@@ -113,7 +113,7 @@ final class StatusCommand implements Callable<Integer> {
 
     private static void print(String name, StoreMXBean store, PrintWriter out) {
         out.println("Store " + name + " in " + store.getWhere() + (store.isEnded() ? " HAS ENDED" : "")
-                + ": safe up to position " + store.getSafePosition() + ", longest pause "
+                + ": durable up to position " + store.getSafePosition() + ", longest pause "
                 + store.getLongestPauseNanos() / 1_000 + " µs");
         Table table = new Table("OBJECT", "STATE", ">UNSAVED", ">CHECKPOINTS", ">FAILED", "LAST");
         for (String each : store.getObjects()) {

@@ -23,8 +23,8 @@ class StoreArguments extends KeyArguments {
             index = "0",
             paramLabel = "FOLDER",
             converter = LocationArguments.StoreOrSite.class,
-            description =
-                    "The folder of the store, or the url of its database, with #NAME behind it if it is not called default.")
+            description = "The folder of the store, or its database URL, followed by #NAME unless the store is"
+                    + " named default.")
     private String place = "reknit-store";
 
     /** Where the store is. */
@@ -66,7 +66,7 @@ class StoreArguments extends KeyArguments {
     /** What is wrong with the log, in words; null if it is not damaged. */
     final @Nullable String damage(StoreView view) {
         return isDamaged(view)
-                ? "The log is damaged behind position " + view.durable()
+                ? "The journal is damaged after position " + view.durable()
                         + ", and not shown from there on. See: reknit verify " + Texts.argument(place().toString())
                 : null;
     }

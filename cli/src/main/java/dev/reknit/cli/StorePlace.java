@@ -74,7 +74,8 @@ record StorePlace(Location location) {
     List<FolderLocator.Held> held() {
         FolderLocator locator = locator();
         if (locator == null) {
-            throw new CannotException(this + " is a folder. Who has a store in a folder stands in its file lock.");
+            throw new CannotException(
+                    this + " is a folder. The holder of a folder store is recorded in its file named lock.");
         }
         return locator.held(text());
     }
@@ -151,7 +152,7 @@ record StorePlace(Location location) {
         }
         try {
             if (!isStore(folder)) {
-                throw new CannotException(folder + " is no store: " + instead(folder));
+                throw new CannotException(folder + " is not a store: " + instead(folder));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -183,12 +184,12 @@ record StorePlace(Location location) {
             }
         }
         if (!stores.isEmpty()) {
-            return "it has neither a log nor checkpoints. There " + (stores.size() == 1 ? "is one in " : "are some in ")
-                    + String.join(", ", stores) + ".";
+            return "it has neither a journal nor checkpoints. There "
+                    + (stores.size() == 1 ? "is one in " : "are some in ") + String.join(", ", stores) + ".";
         }
         return files.stream().allMatch(each -> each.endsWith("lock"))
                 ? "it is empty."
-                : "it has neither a log nor checkpoints.";
+                : "it has neither a journal nor checkpoints.";
     }
 
     @Override

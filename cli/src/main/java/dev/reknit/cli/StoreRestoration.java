@@ -95,7 +95,7 @@ record StoreRestoration(
             List<Identity> objects = put(folder);
             Findings found = Findings.of(folder, keys);
             if (found.isDamaged()) {
-                throw new CannotException("What was restored is damaged: "
+                throw new CannotException("The restored store is damaged: "
                         + found.damage().get(0) + ". Try an earlier backup; to list them, run: reknit backups");
             }
             restore.uncertain()
@@ -136,8 +136,8 @@ record StoreRestoration(
                             || !(each.endsWith(StoreLayout.LOST_AND_FOUND)
                                     || StoreLayout.isOwn("" + each.getFileName())))
                     && !(isStore && replace)) {
-                throw new CannotException("There is something in " + folder
-                        + ". Name a folder that is empty, or not there yet" + (isStore ? ", or give --replace." : "."));
+                throw new CannotException("There is something in " + folder + ". Name a new or empty folder"
+                        + (isStore ? ", or give --replace." : "."));
             }
         }
     }

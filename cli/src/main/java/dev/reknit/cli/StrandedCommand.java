@@ -17,8 +17,9 @@ import picocli.CommandLine.Spec;
         name = "stranded",
         mixinStandardHelpOptions = true,
         description = {
-            "Lists the calls that the first place has, and the place that took over has not. Before a take-over, those that are not shipped yet.",
-            "Ends with 1 if there are any. Changes nothing."
+            "Lists the calls that the former primary has and the new primary lacks. Before a takeover,"
+                    + " lists the calls not yet shipped.",
+            "Exits with 1 if there are any. Changes nothing."
         })
 final class StrandedCommand implements Callable<Integer> {
     @Spec
@@ -34,7 +35,7 @@ final class StrandedCommand implements Callable<Integer> {
             description = SiteArguments.DESCRIPTION)
     private String site = "";
 
-    @Option(names = "--json", description = "One JSON object on each line, with whole arguments.")
+    @Option(names = "--json", description = "Prints one JSON object per line, with whole arguments.")
     private boolean json;
 
     @Override
@@ -48,7 +49,7 @@ final class StrandedCommand implements Callable<Integer> {
             out.println(
                     json
                             ? Json.of(stranded.asMap())
-                            : stranded.isEmpty() ? "The other place has every call." : "Only here: " + stranded + ".");
+                            : stranded.isEmpty() ? "The standby site has every call." : "Only here: " + stranded + ".");
             return Math.max(arguments.told(store, spec.commandLine().getErr()), stranded.isEmpty() ? 0 : Reknit.FOUND);
         }
     }

@@ -52,27 +52,29 @@ final class TakeoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--dry-run",
-            description = "A drill: uses a temporary folder, beside --to if that is given, and fences nobody.")
+            description = "Runs a drill in a temporary folder, beside --to if that is given, without fencing the"
+                    + " primary.")
     private boolean dryRun;
 
     @Option(
             names = "--compare",
             paramLabel = "FOLDER",
             converter = LocationArguments.Store.class,
-            description = "The store of the primary, to count what is lost.")
+            description = "The store of the primary, to count the lost calls.")
     private @Nullable String first;
 
     @Option(
             names = "--quorum",
             paramLabel = "MEMBERS",
             converter = LocationArguments.Members.class,
-            description =
-                    "The members of the store's quorum, if they need passwords or were exchanged; none, if it is lost.")
+            description = "The members of the store's quorum, if they need passwords or were replaced; none,"
+                    + " if the quorum is lost.")
     private @Nullable String quorum;
 
     @Option(
             names = "--as-is",
-            description = "The site is lost, too: go on with what the standby in --to has. Nobody is fenced.")
+            description =
+                    "Promotes the standby in --to as it is, when the site is lost too. The primary is not fenced.")
     private boolean asIs;
 
     private final Map<String, Object> facts = new LinkedHashMap<>();
@@ -82,7 +84,7 @@ final class TakeoverCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         if (first != null && !dryRun) {
             throw new ParameterException(
-                    spec.commandLine(), "--compare is for --dry-run; after a take-over, see: reknit stranded");
+                    spec.commandLine(), "--compare is for --dry-run; after a takeover, see: reknit stranded");
         }
         if (asIs) {
             return goOnAsItIs();
@@ -97,7 +99,7 @@ final class TakeoverCommand implements Callable<Integer> {
                 takeOver(standby, arguments.to);
             } else {
                 throw new ParameterException(
-                        spec.commandLine(), "Say where the store is to be: --to FOLDER, or give --dry-run");
+                        spec.commandLine(), "Specify the store's destination: --to FOLDER, or give --dry-run");
             }
         } catch (IllegalArgumentException e) {
             throw new CannotException("The quorum cannot be used: " + e.getMessage() + ".");
@@ -129,7 +131,8 @@ final class TakeoverCommand implements Callable<Integer> {
                             arguments.json
                                     ? Json.of(Map.of("position", position))
                                     : "Took over at position " + position
-                                            + ". Nobody is fenced: see that the primary stays down, and ship to an empty place.");
+                                            + ". The former primary is not fenced: make sure that it stays down,"
+                                            + " and ship to an empty site.");
             return 0;
         }
     }
@@ -174,8 +177,8 @@ final class TakeoverCommand implements Callable<Integer> {
             Duration lease = standby.lease();
             if (!lease.isZero()) {
                 facts.put("leaseMillis", lease.toMillis());
-                lines.add("The quorum answers. A take-over also waits for its lease of "
-                        + WorkProgress.time(lease.toNanos()) + " to run out.");
+                lines.add("The quorum answers. A takeover also waits for its lease of "
+                        + WorkProgress.time(lease.toNanos()) + " to expire.");
             }
             checkBackups();
         } finally {
@@ -212,7 +215,7 @@ final class TakeoverCommand implements Callable<Integer> {
             Duration age = Duration.between(newest, Instant.now());
             facts.put("backups", complete.size());
             facts.put("backupAgeMillis", age.toMillis());
-            lines.add("Backups that are whole: " + complete.size() + ". The newest is of " + newest + ", "
+            lines.add("Complete backups: " + complete.size() + ". The newest is of " + newest + ", "
                     + WorkProgress.time(Math.max(0, age.toNanos())) + " ago.");
         }
     }
@@ -221,11 +224,12 @@ final class TakeoverCommand implements Callable<Integer> {
         Findings found = Findings.of(folder, keys.keys());
         if (found.isDamaged()) {
             throw new CannotException(
-                    "What was shipped is damaged: " + found.damage().get(0)
-                            + ". Repair the primary. If that is gone, choose an earlier --generation, or delete the file standby in the folder of --to, and see: reknit repair");
+                    "The shipped store is damaged: " + found.damage().get(0)
+                            + ". Repair the primary. If that is gone, choose an earlier --generation, or delete"
+                            + " the file standby in the folder of --to, and see: reknit repair");
         }
         if (found.unknown() != null) {
-            throw new CannotException("What was shipped cannot be verified. " + found.unknown());
+            throw new CannotException("The shipped store cannot be verified. " + found.unknown());
         }
     }
 

@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
         name = "top",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows which methods of a running program fail and retry most, in each second.",
-            "Calls that succeed at once are counted meanwhile."
+            "Shows the methods of a running application that fail and retry most, every second.",
+            "First-attempt successes are counted while it runs."
         })
 final class TopCommand implements Callable<Integer> {
     private static final String[] NUMBERS = {"Returned", "Thrown", "Retries", "Fallbacks"};
@@ -34,10 +34,13 @@ final class TopCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "PID", description = "The number of the process.")
+    @Parameters(paramLabel = "PID", description = "The process id.")
     private long pid;
 
-    @Option(names = "--times", paramLabel = "N", description = "How often; default: until interrupted.")
+    @Option(
+            names = "--times",
+            paramLabel = "N",
+            description = "The number of updates; by default, runs until interrupted.")
     private long times = Long.MAX_VALUE;
 
     /** What a method did since the last look. */
@@ -127,7 +130,7 @@ final class TopCommand implements Callable<Integer> {
         }
         table.print(out);
         if (rows.size() > MOST_ROWS) {
-            out.println("and " + (rows.size() - MOST_ROWS) + " calmer methods");
+            out.println("and " + (rows.size() - MOST_ROWS) + " more methods");
         }
         breakers.forEach((name, state) -> {
             if (!state.contains("CLOSED")) {

@@ -30,9 +30,10 @@ import picocli.CommandLine.Spec;
         name = "verify",
         mixinStandardHelpOptions = true,
         description = {
-            "Checks every byte of a store, and whether each checkpoint is there and each object can be recovered. The last two, and what somebody"
-                    + " altered, are found in an encrypted store only with its keys.",
-            "Ends with 1 if it is damaged. Changes nothing; the store may be in use. It also verifies a backup repository."
+            "Checks every byte of a store, that no checkpoint is missing, and that each object can be"
+                    + " recovered. In an encrypted store, the last two checks and tamper detection need its keys.",
+            "Exits with 1 if it is damaged. Changes nothing; the store may be in use. It also verifies a"
+                    + " backup repository."
         })
 final class VerifyCommand implements Callable<Integer> {
 
@@ -48,7 +49,7 @@ final class VerifyCommand implements Callable<Integer> {
             description = "A repository with backups of the store: shows which files they can repair.")
     private @Nullable BackupTarget from;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
     @Override
@@ -84,8 +85,8 @@ final class VerifyCommand implements Callable<Integer> {
                 out.println(
                         damage.isEmpty()
                                 ? "Nothing is wrong."
-                                : "All other files can be restored. So that the next backup stores again what is damaged: reknit"
-                                        + " repair " + Texts.argument(folder.toString()));
+                                : "All other files can be restored. To make the next backup store the"
+                                        + " damaged data again: reknit repair " + Texts.argument(folder.toString()));
             }
             return damage.isEmpty() ? 0 : Reknit.FOUND;
         }
@@ -109,12 +110,12 @@ final class VerifyCommand implements Callable<Integer> {
             out.println(Json.of(map));
         } else {
             print(found, place, out);
-            mendable.forEach((file, backup) -> out.println(file + " is whole in backup " + backup));
+            mendable.forEach((file, backup) -> out.println(file + " is intact in backup " + backup));
             if (from != null && found.isDamaged()) {
                 out.println(
                         mendable.isEmpty()
-                                ? "The backups can mend none of it."
-                                : "To take that from there: reknit repair " + Texts.argument(place.toString())
+                                ? "The backups can repair none of it."
+                                : "To restore these files: reknit repair " + Texts.argument(place.toString())
                                         + " --from " + Texts.argument(from.toString()));
             }
         }
@@ -137,11 +138,12 @@ final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    /** {@code log from position 1 to 13; 4 checkpoints whole}. */
+    /** {@code journal from position 1 to 13; 4 checkpoints intact}. */
     static String summary(Verification found) {
-        String log = found.first() == 0 ? "no log" : "log from position " + found.first() + " to " + found.last();
+        String log =
+                found.first() == 0 ? "no journal" : "journal from position " + found.first() + " to " + found.last();
         int count = found.snapshots().size();
-        return log + "; " + (count == 1 ? "1 checkpoint" : count + " checkpoints") + " whole";
+        return log + "; " + (count == 1 ? "1 checkpoint" : count + " checkpoints") + " intact";
     }
 
     static void print(Findings findings, StorePlace place, PrintWriter out) {
@@ -155,12 +157,12 @@ final class VerifyCommand implements Callable<Integer> {
         findings.lost().forEach(each -> out.println("LOST     " + Texts.object(each) + " cannot be recovered"));
         findings.gaps().forEach(each -> out.println("GAP      " + each));
         if (findings.isDamaged()) {
-            out.println("The store is damaged. Restore a backup, or give up what is lost: reknit repair "
+            out.println("The store is damaged. Restore a backup, or discard the damaged data: reknit repair "
                     + Texts.argument(place.toString()));
         } else if (found.flaws().isEmpty()) {
             out.println("Nothing is wrong.");
         } else {
-            out.println("The next opening cuts this off; if the store is in use, it may be what is being written.");
+            out.println("The store truncates this when it opens; if it is in use, this may be a write in progress.");
         }
         if (findings.unknown() != null && !found.isDamaged()) {
             out.println("Whether a checkpoint is missing or an object is lost is not known: " + findings.unknown());

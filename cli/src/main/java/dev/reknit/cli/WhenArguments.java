@@ -17,10 +17,13 @@ final class WhenArguments {
             paramLabel = "TIME|POSITION",
             converter = PointInTime.Converter.class,
             description = "The state at a time such as 2026-11-21T21:00:00Z, 2026-11-21 21:00 or 2026-11-21, which are"
-                    + " local without an offset, or at a position of the log.")
+                    + " local without an offset, or at a journal position.")
     private @Nullable PointInTime at;
 
-    @Option(names = "--checkpoint", paramLabel = "N", description = "The checkpoint of this number, without the log.")
+    @Option(
+            names = "--checkpoint",
+            paramLabel = "N",
+            description = "The checkpoint of this number, without the journal.")
     private @Nullable Long checkpoint;
 
     ObjectState of(Store store, Holdings holdings, StoredObject holding) {
@@ -29,7 +32,7 @@ final class WhenArguments {
         }
         if (at != null) {
             throw new ParameterException(
-                    spec.commandLine(), "--at and --checkpoint both say which checkpoint; give one of them");
+                    spec.commandLine(), "--at and --checkpoint both select a state; give one of them");
         }
         return ObjectState.of(store, holding, holding.checkpoint(checkpoint));
     }

@@ -62,7 +62,7 @@ class BackupTest {
                         .out())
                 .matches("backup 1 of .*: 1 files, 3 B restored in [0-9.]+ s\n");
         assertThat(above.resolve("may")).hasContent("old");
-        assertThat(Shelf.run("restore", target, "--to", data).err()).contains("Name another place");
+        assertThat(Shelf.run("restore", target, "--to", data).err()).contains("Name another folder");
         Files.delete(data.resolve("reports/may"));
         assertThat(Shelf.run("restore", target, "--to", data, "--replace").code())
                 .isZero();
@@ -155,7 +155,7 @@ class BackupTest {
         Shelf.run("backup", data, "--to", target);
         Shelf.run("backup", other, "--to", target);
         assertThat(Shelf.run("restore", target, "--verify").err())
-                .startsWith("reknit: There are backups of several folders; say which by --of: ");
+                .startsWith("reknit: There are backups of several folders; select one with --of: ");
         assertThat(Shelf.run("restore", target, "--verify", "--of", "data").out())
                 .contains(": 3 files, ");
         assertThat(Shelf.run("restore", target, "--verify", "--of", "data", "--at", "1999-12-31")
@@ -167,7 +167,7 @@ class BackupTest {
     void wrongArguments_areRefusedBeforeAnythingIsDone() throws IOException {
         assertThat(Shelf.run("backup", data, "--to", target, "--keep", "7 days"))
                 .satisfies(said -> assertThat(said.code()).isEqualTo(2))
-                .satisfies(said -> assertThat(said.err()).contains("allowed: such as 24 hourly"));
+                .satisfies(said -> assertThat(said.err()).contains("allowed: rules such as 24 hourly"));
         assertThat(Shelf.run("restore", target, "--to", above.resolve("x")).err())
                 .isEqualTo("reknit: There is no folder " + target + ".\n");
         assertThat(Shelf.run("restore", target).err()).contains("Give --to FOLDER, or --verify");
@@ -200,7 +200,7 @@ class BackupTest {
                 .matches("store of .*/store at position \\d+ restored and verified in [0-9.]+ s\n");
         assertThat(Shelf.run("export", again).out())
                 .isEqualTo(Shelf.run("export", store).out());
-        assertThat(Shelf.run("restore", target, "--to", again).err()).contains("or give --replace");
+        assertThat(Shelf.run("restore", target, "--to", again).err()).contains("or pass --replace");
         assertThat(Shelf.run("restore", target, "--to", again, "--replace", "--at", "12")
                         .err())
                 .isEmpty();
@@ -278,10 +278,10 @@ class BackupTest {
         Files.delete(store.resolve("00000000000000000004.snapshot"));
         assertThat(Shelf.run("verify", store).code()).isEqualTo(1);
         assertThat(Shelf.run("verify", store, "--from", target).out())
-                .contains("00000000000000000001.log is whole in backup 1", "To take that from there: reknit repair ");
+                .contains("00000000000000000001.log is intact in backup 1", "To restore these files: reknit repair ");
         assertThat(Shelf.run("repair", store, "--from", target, "--yes").out())
-                .contains("00000000000000000001.log is whole in backup 1")
-                .contains("00000000000000000004.snapshot is whole in backup 1")
+                .contains("00000000000000000001.log is intact in backup 1")
+                .contains("00000000000000000004.snapshot is intact in backup 1")
                 .contains("Nothing is wrong.");
         assertThat(Shelf.run("export", store).out()).isEqualTo(before);
         assertThat(Shelf.run("log", store).out()).isEqualTo(log);
@@ -297,7 +297,7 @@ class BackupTest {
         Files.write(pack, bytes);
         assertThat(Shelf.run("verify", target))
                 .satisfies(said -> assertThat(said.code()).isEqualTo(1))
-                .satisfies(said -> assertThat(said.out()).contains("has not all of reports/may"));
+                .satisfies(said -> assertThat(said.out()).contains("lacks part of reports/may"));
         assertThat(Shelf.run("repair", target).code()).isEqualTo(1);
         Shelf.run("backup", data, "--to", target);
         assertThat(Shelf.run("verify", target).out()).isEqualTo("2 backups\nNothing is wrong.\n");

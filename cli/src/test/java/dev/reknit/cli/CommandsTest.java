@@ -87,7 +87,8 @@ class CommandsTest {
         for (Shelf.Said each :
                 List.of(Shelf.run("show", other), Shelf.run("verify", other), Shelf.run("show", member))) {
             assertThat(each.code()).isEqualTo(Reknit.CANNOT);
-            assertThat(each.err()).contains("is no store: it has the files of a member of a cluster. A member checks");
+            assertThat(each.err())
+                    .contains("is not a store: it has the files of a member of a cluster. A member checks");
         }
     }
 
@@ -204,11 +205,11 @@ class CommandsTest {
         Shelf.fill(moved);
         Map<Path, String> told = Map.of(
                 empty,
-                " is no store: it is empty.\n",
+                " is not a store: it is empty.\n",
                 other,
-                " is no store: it has neither a log nor checkpoints.\n",
+                " is not a store: it has neither a journal nor checkpoints.\n",
                 above.resolve("high"),
-                " is no store: it has neither a log nor checkpoints. There is one in " + moved + ".\n");
+                " is not a store: it has neither a journal nor checkpoints. There is one in " + moved + ".\n");
         for (String command : List.of("list", "show", "log", "diff", "verify", "repair", "export")) {
             told.forEach((folder, text) -> assertThat(Shelf.run(command, folder))
                     .as(command)
@@ -227,12 +228,11 @@ class CommandsTest {
             assertThat(lock.list()).isNotEmpty();
             assertThat(Shelf.run("copy", folder, target))
                     .isEqualTo(new Shelf.Said(
-                            0, "copied to " + target + ": log from position 1 to 19; 4 checkpoints whole\n", ""));
+                            0, "copied to " + target + ": journal from position 1 to 19; 4 checkpoints intact\n", ""));
         }
         assertThat(Shelf.run("export", target)).isEqualTo(Shelf.run("export", folder));
         assertThat(Shelf.run("copy", folder, target).err())
-                .isEqualTo("reknit: There is something in " + target
-                        + ". Name a folder that is empty, or not there yet.\n");
+                .isEqualTo("reknit: There is something in " + target + ". Name a new or empty folder.\n");
         Files.delete(folder.resolve("00000000000000000004.snapshot"));
         Path refused = above.resolve("refused");
         assertThat(Shelf.run("copy", folder, refused).err())
@@ -273,13 +273,12 @@ class CommandsTest {
     void momentThatCannotBeMeant_isRefused() {
         assertThat(Shelf.run("show", folder, "OrderBook", "main", "--at", "2026")
                         .err())
-                .isEqualTo("reknit: There is no position 2026 yet: the log ends at 19. A time is written as"
+                .isEqualTo("reknit: There is no position 2026 yet: the journal ends at 19. A time is written as"
                         + " 2026-11-21T21:00, a date as 2026-11-21.\n");
         assertThat(Shelf.run("export", folder, "--at", "20").code()).isEqualTo(3);
         Shelf.Said both = Shelf.run("show", folder, "OrderBook", "main", "--at", "8", "--checkpoint", "3");
         assertThat(both.code()).isEqualTo(2);
-        assertThat(both.err())
-                .startsWith("reknit: --at and --checkpoint both say which checkpoint; give one of them\n");
+        assertThat(both.err()).startsWith("reknit: --at and --checkpoint both select a state; give one of them\n");
     }
 
     @Test
@@ -298,7 +297,7 @@ class CommandsTest {
                         new Shelf.Said(
                                 2,
                                 "",
-                                "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, doubts,"
+                                "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, in-doubt, doubts,"
                                         + " verify, repair, copy, backup, backups, files, restore, forget, init, rekey, standby,"
                                         + " takeover, generations, stranded, quorum, export,"
                                         + " status, reliability, top, events, breaker, cluster, checkpoint, generate-completion.\nMore: reknit --help\n"));

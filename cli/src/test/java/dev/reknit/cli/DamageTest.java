@@ -60,10 +60,10 @@ class DamageTest {
         damage(SNAPSHOT, 150);
         damage(SEGMENT, 128 + 30);
         String found = """
-                log from position 1 to 0; 3 checkpoints whole
-                DAMAGED  00000000000000000001.log, byte 128: record 1 is not valid, and record 2 at byte 184 says that it once was
+                journal from position 1 to 0; 3 checkpoints intact
+                DAMAGED  00000000000000000001.log, byte 128: record 1 is not valid, and record 2 at byte 184 shows that it had been fsynced
                 DAMAGED  00000000000000000003.snapshot, byte 128: record 1 is not valid
-                The store is damaged. Restore a backup, or give up what is lost: reknit repair FOLDER
+                The store is damaged. Restore a backup, or discard the damaged data: reknit repair FOLDER
                 """;
         Shelf.Said verify = Shelf.run("verify", folder);
         assertThat(verify.code()).isEqualTo(1);
@@ -82,7 +82,7 @@ class DamageTest {
         assertThat(repair.out())
                 .contains("set aside: 00000000000000000003.snapshot.damaged\n")
                 .contains("set aside: 00000000000000000001.log.damaged\n")
-                .contains("Repaired: the log ends at position 16, 3 checkpoints are whole.");
+                .contains("Repaired: the journal ends at position 16, 3 checkpoints are intact.");
         assertThat(Shelf.run("verify", folder).code()).isZero();
         assertThat(Shelf.run("show", folder, "OrderBook", "main").out()).contains("volume = 126");
         assertThat(folder.resolve("00000000000000000003.snapshot.damaged")).exists();
@@ -170,8 +170,8 @@ class DamageTest {
         Shelf.fill(folder);
         damage(SNAPSHOT, 150);
         assertThat(Shelf.run("repair", folder, "--yes").out())
-                .contains("- " + SNAPSHOT + " is given up;")
-                .doesNotContain("- the log");
+                .contains("- " + SNAPSHOT + " is discarded;")
+                .doesNotContain("- the journal");
     }
 
     @Test
@@ -181,10 +181,10 @@ class DamageTest {
         Shelf.Said list = Shelf.run("list", folder);
         assertThat(list.code()).isEqualTo(1);
         assertThat(list.out())
-                .endsWith("The log is damaged behind position 1, and not shown from there on. See: reknit verify "
+                .endsWith("The journal is damaged after position 1, and not shown from there on. See: reknit verify "
                         + folder + "\n");
         assertThat(Shelf.run("log", folder).code()).isEqualTo(1);
-        assertThat(Shelf.run("list", folder, "--json").out()).contains("\"damage\":\"The log is damaged behind");
+        assertThat(Shelf.run("list", folder, "--json").out()).contains("\"damage\":\"The journal is damaged after");
     }
 
     @Test
@@ -194,10 +194,10 @@ class DamageTest {
         Shelf.Said verify = Shelf.run("verify", folder);
         assertThat(verify.code()).isEqualTo(1);
         assertThat(verify.out())
-                .contains("there is no log at all, and a checkpoint is of position 16: what was called after that");
+                .contains("there is no journal at all, and a checkpoint is at position 16: later calls");
         Shelf.Said repair = Shelf.run("repair", folder, "--yes");
         assertThat(repair.code()).isZero();
-        assertThat(repair.out()).contains("- the log begins anew at position 17");
+        assertThat(repair.out()).contains("- the journal restarts at position 17");
         assertThat(Shelf.run("verify", folder).code()).isZero();
     }
 
@@ -211,7 +211,7 @@ class DamageTest {
         Files.copy(older.resolve(SEGMENT), folder.resolve(SEGMENT), StandardCopyOption.REPLACE_EXISTING);
         Shelf.Said verify = Shelf.run("verify", folder);
         assertThat(verify.code()).isEqualTo(1);
-        assertThat(verify.out()).contains("the log ends at position 2, and a checkpoint is of position 16");
+        assertThat(verify.out()).contains("the journal ends at position 2, and a checkpoint is at position 16");
     }
 
     @Test
@@ -220,7 +220,7 @@ class DamageTest {
         Files.delete(folder.resolve(SEGMENT));
         Shelf.Said verify = Shelf.run("verify", folder);
         assertThat(verify.code()).isEqualTo(1);
-        assertThat(verify.out()).contains("the log begins here, and no whole checkpoint tells what was called before");
+        assertThat(verify.out()).contains("the journal begins here, and no intact checkpoint covers the earlier calls");
         Shelf.Said repair = Shelf.run("repair", folder, "--yes");
         assertThat(repair.code()).isEqualTo(1);
         assertThat(repair.out()).contains("Not all could be repaired");
@@ -232,10 +232,11 @@ class DamageTest {
         damage(SEGMENT, offsets(Files.readAllBytes(folder.resolve(SEGMENT))).get(9) + 30);
         assertThat(Shelf.run("repair", folder, "--json").out())
                 .containsPattern(
-                        "OrderBook \\\\\"main\\\\\" loses \\d+ calls, from \\d+ to 46; it goes on from its first call");
+                        "OrderBook \\\\\"main\\\\\" loses \\d+ calls, from \\d+ to 46; it continues from its first"
+                                + " call");
         assertThat(Shelf.run("repair", folder, "--yes").out())
-                .contains("- the log goes from position 1 to 9, and what else stood in it is lost\n")
-                .contains("- calls in the damaged part behind position 9 cannot be read;");
+                .contains("- the journal goes from position 1 to 9, and its other entries are lost\n")
+                .contains("- calls in the damaged part after position 9 cannot be read;");
         assertThat(Shelf.run("verify", folder).code()).isZero();
     }
 
@@ -278,8 +279,9 @@ class DamageTest {
         damage(SEGMENT, records.get(11) + 30);
         String out = Shelf.run("repair", folder, "--yes").out();
         assertThat(out)
-                .contains("- the log goes from position 1 to 11, and what else stood in it is lost\n")
-                .contains("- 00000000000000000001.log is given up; a copy stays as 00000000000000000001.log.damaged\n");
+                .contains("- the journal goes from position 1 to 11, and its other entries are lost\n")
+                .contains("- 00000000000000000001.log is discarded; a copy stays as"
+                        + " 00000000000000000001.log.damaged\n");
         assertThat(Shelf.run("log", folder).out()).contains("item = \"salt\"").doesNotContain("number = 14");
     }
 
@@ -314,6 +316,6 @@ class DamageTest {
         Files.setPosixFilePermissions(other, PosixFilePermissions.fromString("rw-------"));
         assertThat(Shelf.run("list", folder, "--key-file", other).err())
                 .contains("it is encrypted with key '2026-11', and the key of that id in the key file " + other
-                        + " is another.");
+                        + " is different.");
     }
 }

@@ -84,12 +84,12 @@ class LogTest {
                         RecordType.RUN, to -> to.put((byte) 1).putLong(1).putLong(7_200_000)));
         String out = Shelf.run("log", folder).out();
         assertThat(out)
-                .contains("16  2026-11-21T21:00:00.000Z  com.acme.OrderBook \"main\" place(number = 14, item = \"tea\","
-                        + " amount = 1)  did not happen: mark at 20\n")
-                .contains(
-                        "\n20                            com.acme.OrderBook \"main\": the call at 16 did not happen\n")
+                .contains("16  2026-11-21T21:00:00.000Z  com.acme.OrderBook \"main\" place(number = 14, item ="
+                        + " \"tea\", amount = 1)  rolled back: mark at 20\n")
+                .contains("\n20                            com.acme.OrderBook \"main\": the call at 16 was rolled"
+                        + " back\n")
                 .contains("\n21                            a run began\n")
-                .contains("\n22                            a run began, after one that did not end in good order\n");
+                .contains("\n22                            a run began, after one that did not shut down cleanly\n");
         assertThat(Shelf.run("log", folder, "--json").out())
                 .contains("\"happened\":false")
                 .contains("\"call\":16");
@@ -109,7 +109,7 @@ class LogTest {
                 List.of(new UnitRecord.Part(2, 16), new UnitRecord.Part(99, 18)));
         append(new RecordMaker(RecordType.UNIT, unit::write));
         assertThat(Shelf.run("log", folder, "OrderBook", "main").out())
-                .endsWith("  atomic Bank.transfer(OrderBook,OrderBook): com.acme.OrderBook \"main\"," + " object 99\n");
+                .endsWith("  atomic Bank.transfer(OrderBook,OrderBook): com.acme.OrderBook \"main\", object 99\n");
         assertThat(Shelf.run("log", folder, "--last", "1", "--json").out())
                 .contains("\"type\":\"atomic\"")
                 .contains("\"key\":\"main\"");
@@ -121,9 +121,7 @@ class LogTest {
                 RecordType.CALL,
                 to -> to.putLong(99).putInt(0).putLong(0).putLong(0).putLong(0).putLong(0)));
         assertThat(Shelf.run("log", folder, "--last", "1").out())
-                .contains(
-                        "an object that is not known any more a call (what declares it is in a part of the log that is"
-                                + " not there any more)");
+                .contains("an unknown object a call (its declaration is in a pruned part of the journal)");
     }
 
     @Test
@@ -163,7 +161,7 @@ class LogTest {
     void show_tellsOfCallsThatAreNotInTheCheckpoint() {
         assertThat(Shelf.run("show", folder, "OrderBook", "main", "--checkpoint", "3")
                         .out())
-                .endsWith("1 call after this checkpoint is in the log: reknit log " + folder
+                .endsWith("1 call after this checkpoint is in the journal: reknit log " + folder
                         + " com.acme.OrderBook main --from 13\n");
         assertThat(Shelf.run("show", folder, "OrderBook", "main").out()).doesNotContain("after this checkpoint");
     }

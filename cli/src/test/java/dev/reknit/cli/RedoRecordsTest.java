@@ -220,7 +220,7 @@ class RedoRecordsTest {
                     Durability.SYNC);
         }
 
-        assertThat(Shelf.run("verify", folder).out()).contains("GAP", "giveUp = " + position);
+        assertThat(Shelf.run("verify", folder).out()).contains("GAP", "skipEntries = " + position);
         assertThat(Shelf.run("repair", folder, "--yes").code()).isEqualTo(Reknit.FOUND);
         assertThat(Shelf.run("show", folder).code()).isEqualTo(Reknit.CANNOT);
         assertThat(Shelf.run("export", folder).code()).isEqualTo(Reknit.FOUND);

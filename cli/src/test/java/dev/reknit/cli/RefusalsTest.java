@@ -13,7 +13,7 @@ class RefusalsTest {
     @Test
     void withJson_errorsAreJson(@TempDir Path folder) {
         assertThat(Shelf.run("show", folder, "--json").err())
-                .isEqualTo("{\"error\":\"" + folder + " is no store: it is empty.\",\"code\":3}\n");
+                .isEqualTo("{\"error\":\"" + folder + " is not a store: it is empty.\",\"code\":3}\n");
         assertThat(Shelf.run("list", "--json").err())
                 .isEqualTo("{\"error\":\"Missing required parameter: 'FOLDER'\",\"code\":2}\n");
     }

@@ -45,7 +45,7 @@ final class ClassFilter {
                 into.add(Problem.at(
                         parameter,
                         Problem.Severity.WARNING,
-                        "\"" + each + "\" fits no class of the project; look for a misspelled name"));
+                        "\"" + each + "\" matches no class of the project; look for a misspelled name"));
             }
         }
     }

@@ -43,7 +43,8 @@ final class OtherModules {
                 found.add(Problem.at(
                         each.toString(),
                         Problem.Severity.WARNING,
-                        "has classes whose policies nobody wove: " + names + (more > 0 ? " and " + more + " more" : "")
+                        "has classes whose policies are not woven: " + names
+                                + (more > 0 ? " and " + more + " more" : "")
                                 + "; add this plugin to that module, or run the program with the agent"));
             }
         }

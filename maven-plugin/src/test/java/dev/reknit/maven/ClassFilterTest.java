@@ -54,7 +54,7 @@ class ClassFilterTest {
         assertThat(filter.unmatched())
                 .extracting(Problem::line)
                 .containsExactly(
-                        "includes: \"com.acmee.*\" fits no class of the project; look for a misspelled name",
-                        "excludes: \"com.acme.Gone\" fits no class of the project; look for a misspelled name");
+                        "includes: \"com.acmee.*\" matches no class of the project; look for a misspelled name",
+                        "excludes: \"com.acme.Gone\" matches no class of the project; look for a misspelled name");
     }
 }

@@ -48,7 +48,7 @@ class OtherModulesTest {
         write(Plain.class, INDEX.read(file(Plain.class)));
         assertThat(OtherModules.unwoven(List.of(module), INDEX))
                 .extracting(Problem::line)
-                .containsExactly(module + ": has classes whose policies nobody wove: " + Guarded.class.getName()
+                .containsExactly(module + ": has classes whose policies are not woven: " + Guarded.class.getName()
                         + "; add this plugin to that module, or run the program with the agent");
     }
 

@@ -23,7 +23,7 @@ final class Hanging {
             end(Thread.currentThread());
         }
         throw new AssertionError(where + " has hung for " + LONGEST_DAYS
-                + " days, and nobody has interrupted it: give it a timeout, or take @ReknitTest(manual = true)");
+                + " days, without being interrupted: give it a timeout, or use @ReknitTest(manual = true)");
     }
 
     private synchronized void begin() throws InterruptedException {

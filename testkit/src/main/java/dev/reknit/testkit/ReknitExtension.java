@@ -65,8 +65,8 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         Session session = context.getStore(NAMESPACE).get(Session.class, Session.class);
         if (session == null) {
-            throw new ParameterResolutionException(
-                    "no environment yet for " + parameter + ": ReknitExtension must come before what asks for it");
+            throw new ParameterResolutionException("no environment yet for " + parameter
+                    + ": ReknitExtension must come before the extensions that need it");
         }
         return session.give(parameter.getParameter().getType());
     }

@@ -121,21 +121,21 @@ final class Session {
         }
         int attempts = attemptsLeft();
         if (attempts > 0) {
-            left.add(attempts + " attempts that still run on threads of their own: let them end");
+            left.add(attempts + " attempts that still run on worker threads: let them finish");
         }
         for (States.Entry<Leasing> each : environment.states().leasing()) {
             left.add(each.state().leased() + " permits of " + each
-                    + " that were not given back: end the calls that hold them");
+                    + " that were not released: finish the calls that hold them");
         }
         if (!chaos.unmatched().isEmpty()) {
-            left.add("faults for nothing that was called: " + chaos.unmatched());
+            left.add("faults that matched no call: " + chaos.unmatched());
         }
         if (!breakers.unmatched().isEmpty()) {
-            left.add("breakers of nothing that was called: " + breakers.unmatched());
+            left.add("breakers that matched no call: " + breakers.unmatched());
         }
         if (!left.isEmpty()) {
             throw new AssertionError("the test left behind " + String.join("; ", left)
-                    + ". Where that is meant: @ReknitTest(leakCheck = false)");
+                    + ". If that is intended: @ReknitTest(leakCheck = false)");
         }
     }
 

@@ -25,8 +25,9 @@ final class Unwoven extends Throwable {
 
     private Unwoven(String classes) {
         super(
-                "nobody wove " + classes + ", so the policies there did nothing: run the tests by Maven, or with"
-                        + " -javaagent:reknit-agent.jar; an IDE that compiles by itself leaves weaving out",
+                "weaving is missing for " + classes
+                        + ", so the policies there did nothing: run the tests with Maven, or with"
+                        + " -javaagent:reknit-agent.jar; an IDE's own compiler does not weave",
                 null,
                 false,
                 false);

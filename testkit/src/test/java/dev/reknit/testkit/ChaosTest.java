@@ -94,8 +94,8 @@ class ChaosTest {
         chaos.in(ChaosTest.class).hang();
         assertThatThrownBy(() -> GUARD.call(this::body))
                 .isInstanceOf(AssertionError.class)
-                .hasMessage("ChaosTest.prices has hung for 1000 days, and nobody has interrupted it: give it a timeout,"
-                        + " or take @ReknitTest(manual = true)");
+                .hasMessage("ChaosTest.prices has hung for 1000 days, without being interrupted: give it a timeout, or"
+                        + " use @ReknitTest(manual = true)");
     }
 
     @Test

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs {@link dev.reknit.testkit.samples.Samples} with each JUnit that the extension is made for. */
 class ReknitExtensionTest {
-    private static final String ADVICE = ". Where that is meant: @ReknitTest(leakCheck = false)";
+    private static final String ADVICE = ". If that is intended: @ReknitTest(leakCheck = false)";
 
     @ParameterizedTest
     @EnumSource
@@ -103,23 +103,22 @@ class ReknitExtensionTest {
     @EnumSource
     void permitLeft_testFails(JUnit junit) {
         assertThat(junit.failure("LeavesPermit"))
-                .hasMessage(
-                        "the test left behind 2 permits of Samples$LeavesPermit.leaves(Environment) that were not given"
-                                + " back: end the calls that hold them" + ADVICE);
+                .hasMessage("the test left behind 2 permits of Samples$LeavesPermit.leaves(Environment) that were not"
+                        + " released: finish the calls that hold them" + ADVICE);
     }
 
     @ParameterizedTest
     @EnumSource
     void attemptOnAThreadOfItsOwnLeft_testFails(JUnit junit) {
         assertThat(junit.failure("LeavesAttempt"))
-                .hasMessage("the test left behind 1 attempts that still run on threads of their own: let them end"
-                        + ADVICE);
+                .hasMessage(
+                        "the test left behind 1 attempts that still run on worker threads: let them finish" + ADVICE);
     }
 
     @ParameterizedTest
     @EnumSource
     void faultForNothing_testFails(JUnit junit) {
         assertThat(junit.failure("FaultForNothing"))
-                .hasMessage("the test left behind faults for nothing that was called: [in Samples.fecth]" + ADVICE);
+                .hasMessage("the test left behind faults that matched no call: [in Samples.fecth]" + ADVICE);
     }
 }

@@ -40,10 +40,9 @@ class UnwovenTest {
     @Test
     void annotatedClassThatNobodyWove_isNamedWithTheCure() {
         assertThat(Unwoven.of(UsesWeather.class))
-                .hasToString(
-                        "nobody wove " + Weather.class.getName()
-                                + ", so the policies there did nothing: run the tests by"
-                                + " Maven, or with -javaagent:reknit-agent.jar; an IDE that compiles by itself leaves weaving out");
+                .hasToString("weaving is missing for " + Weather.class.getName()
+                        + ", so the policies there did nothing: run the tests with Maven, or with"
+                        + " -javaagent:reknit-agent.jar; an IDE's own compiler does not weave");
     }
 
     @Test

@@ -46,8 +46,8 @@ final class LeftToAspectJ {
                 first.values().name(),
                 null,
                 null,
-                "left to AspectJ, whose aspect dev.reknit.aspectj.ReknitAspect is woven into the class already;"
-                        + " take either it or Reknit's weaver",
+                "left to AspectJ, whose aspect dev.reknit.aspectj.ReknitAspect is woven into the class"
+                        + " already; use either it or Reknit's weaver",
                 WeaveCode.ANNOTATION_LEFT_TO_ASPECTJ));
         return new ClassPlan(plan.type(), List.of(), List.of(), problems, plan.rules());
     }

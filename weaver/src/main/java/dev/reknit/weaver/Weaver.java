@@ -177,12 +177,14 @@ public final class Weaver {
             return plan;
         }
         String why = ownership == null
-                ? "tracking is switched off, and what is saved is found by it; switch it on"
+                ? "tracking is switched off, and saving depends on it; switch it on"
                 : ownership.whyNotSaved(plan.type());
         return Durability.refused(
                 plan,
                 Problem.ofClass(
-                        plan.type().binaryName(), "Checkpointed", "objects of the class cannot be saved, for " + why));
+                        plan.type().binaryName(),
+                        "Checkpointed",
+                        "objects of the class cannot be saved, because " + why));
     }
 
     /** How a class is tracked; null if it is not, and never will be. */

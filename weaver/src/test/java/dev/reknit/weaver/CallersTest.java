@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** A woven method's code is called by the method itself, so who asks for the caller of a guarded method is told. */
 class CallersTest {
-    private static final String CURE = "; ask in a method without policies, and pass on what it finds";
+    private static final String CURE = "; look it up in a method without policies, and pass the result";
 
     private static List<String> warnings() throws IOException {
         try (InputStream in = CallersTest.class.getResourceAsStream("/com/acme/Callers.class")) {
@@ -27,7 +27,7 @@ class CallersTest {
     }
 
     private static String warning(String method, String question) {
-        return "com.acme.Callers." + method + "(): @Retry: finds its own class when it asks for its caller by "
+        return "com.acme.Callers." + method + "(): @Retry: finds its own class when it looks up its caller by "
                 + question + CURE;
     }
 

@@ -107,9 +107,10 @@ class InheritanceTest {
         assertThat(weaving.report().problems())
                 .singleElement()
                 .satisfies(each -> assertThat(each.line())
-                        .endsWith("Heirs$Copied$$Proxy: @Retry: not applied: the name of the class, or its flag"
-                                + " synthetic, says that a container or a compiler made it, and calls are guarded in the class"
-                                + " that it extends; if you wrote it, give it a name without $$"));
+                        .endsWith(
+                                "Heirs$Copied$$Proxy: @Retry: not applied: the name or the synthetic flag of the class"
+                                        + " marks it as generated, and calls are guarded in the class that it extends; if you wrote"
+                                        + " it, give it a name without $$"));
     }
 
     @Test

@@ -174,7 +174,7 @@ class ReadOnceTest {
         set("broken", 1);
         assertThat(catchThrowable(() -> call("kept", Given.SOCKET.make())))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("has read this already");
+                .hasMessageContaining("has already consumed this input");
         set("broken", 1);
         assertThat(call("kept", Given.BYTES.make())).isEqualTo("kept data");
     }
@@ -213,9 +213,8 @@ class ReadOnceTest {
                         "logo()");
         assertThat(problems)
                 .extracting(Problem::line)
-                .contains(
-                        "com.acme.Uploads.held(List): @Retry: argument 1 is or holds a java.io.InputStream, which can be"
-                                + " read once only, so that an attempt that has read it is the last, unless it can be put back to"
-                                + " its beginning; take a file, an array of bytes or a collection, or a Supplier that opens it");
+                .contains("com.acme.Uploads.held(List): @Retry: argument 1 is or holds a java.io.InputStream, which"
+                        + " can be read once only, so that an attempt that has read it is the last, unless it can be"
+                        + " rewound; take a file, an array of bytes or a collection, or a Supplier that opens it");
     }
 }

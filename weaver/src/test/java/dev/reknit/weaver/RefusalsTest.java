@@ -109,8 +109,9 @@ class RefusalsTest {
     void suspendFunction_isRefused() {
         byte[] suspending = kotlin("java/lang/Object", "load", "(ILkotlin/coroutines/Continuation;)Ljava/lang/Object;");
         assertThat(lines(Weaver.standard().weave(suspending, index())))
-                .containsExactly("Suspending.load(int,Continuation): @Retry: a suspend function runs in pieces and"
-                        + " cannot be made again as one call; annotate a function that does not suspend");
+                .containsExactly(
+                        "Suspending.load(int,Continuation): @Retry: a suspend function runs in several steps and"
+                                + " cannot be retried as one call; annotate a function that does not suspend");
     }
 
     /** A rule for all methods finds it. */
@@ -121,8 +122,9 @@ class RefusalsTest {
                 "invokeSuspend",
                 "(Ljava/lang/Object;)Ljava/lang/Object;");
         assertThat(lines(Weaver.standard().weave(coroutine, index())))
-                .containsExactly("Suspending.invokeSuspend(Object): @Retry: a suspend function runs in pieces and"
-                        + " cannot be made again as one call; annotate a function that does not suspend");
+                .containsExactly(
+                        "Suspending.invokeSuspend(Object): @Retry: a suspend function runs in several steps and"
+                                + " cannot be retried as one call; annotate a function that does not suspend");
     }
 
     private static byte[] kotlin(String superclass, String name, String descriptor) {
@@ -144,14 +146,14 @@ class RefusalsTest {
         Weaving weaving = Weaver.standard().weaveLoaded(classFile(Loaded.class), index());
         assertThat(lines(weaving))
                 .containsExactly(
-                        "RefusalsTest$Loaded.stage(): @Retry: not possible in a loaded class: its attempts begin on"
-                                + " other threads, which takes a method of their own" + CURE,
+                        "RefusalsTest$Loaded.stage(): @Retry: not possible in a loaded class: its attempts begin"
+                                + " on other threads, which requires an additional method" + CURE,
                         "RefusalsTest$Loaded.exclusive(): @Retry: not possible in a loaded class: its monitor would"
                                 + " be held while waiting for the next attempt" + CURE,
-                        "RefusalsTest$Loaded.abandoned(): @Timeout: not possible in a loaded class: its attempts run"
-                                + " on another thread, which takes a method of their own" + CURE,
-                        "RefusalsTest$Loaded.any: @Redundant: not possible in a loaded class: objects that exist"
-                                + " have this field filled already" + CURE);
+                        "RefusalsTest$Loaded.abandoned(): @Timeout: not possible in a loaded class: its attempts"
+                                + " run on another thread, which requires an additional method" + CURE,
+                        "RefusalsTest$Loaded.any: @Redundant: not possible in a loaded class: existing objects"
+                                + " have already initialized this field" + CURE);
         assertThat(guarded(weaving)).containsExactly("exclusiveState()");
     }
 
@@ -166,7 +168,7 @@ class RefusalsTest {
     void classOlderThanJava5_isRefused() throws IOException {
         assertThat(lines(Weaver.standard().weave(inVersion(Opcodes.V1_4), index())))
                 .contains("RefusalsTest$Bodiless.fine(): @Retry: a class file older than Java 5 has no annotations,"
-                        + " and policies are read from them; compile it anew, or guard a method that calls it");
+                        + " and policies are read from them; compile it again, or guard a method that calls it");
     }
 
     private static byte[] inVersion(int version) throws IOException {

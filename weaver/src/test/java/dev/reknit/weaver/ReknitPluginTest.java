@@ -166,7 +166,7 @@ class ReknitPluginTest {
 
         assertThatThrownBy(() -> transform("to", "again"))
                 .hasStackTraceContaining("was woven before " + Late.class.getName()
-                        + " was there, which its objects may be made of now; compile it again, as mvn clean does");
+                        + " existed, which its state may contain now; compile it again, as mvn clean does");
     }
 }
 

@@ -18,13 +18,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "attach",
         description = {
-            "Brings the agent into a running JVM of this user on this machine.",
-            "Classes that are loaded later are woven as ever; of classes that are loaded already, what the JVM"
-                    + " allows. Prints what was woven and what was not."
+            "Attaches the agent to a running JVM of this user on this machine.",
+            "Classes that load later are woven fully; loaded classes as far as the JVM allows. Prints"
+                    + " what was woven and what was not."
         },
         mixinStandardHelpOptions = true)
 final class AttachCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "PID", description = "The process, as jcmd lists it.")
+    @Parameters(index = "0", paramLabel = "PID", description = "The process id, as jcmd lists it.")
     private long pid;
 
     @Parameters(
@@ -53,7 +53,7 @@ final class AttachCommand implements Callable<Integer> {
         } catch (AgentLoadException | AgentInitializationException refused) {
             return failed("process " + pid + " does not load the agent: " + refused.getMessage());
         } catch (URISyntaxException impossible) {
-            return failed("the agent does not know its own jar: " + impossible.getMessage());
+            return failed("the agent cannot locate its own jar: " + impossible.getMessage());
         } catch (NoClassDefFoundError missing) {
             return failed("this Java has no module jdk.attach; run the command with a JDK");
         }
@@ -73,7 +73,7 @@ final class AttachCommand implements Callable<Integer> {
             jvm.loadAgent(self.toString(), options);
             String outcome = jvm.getSystemProperties().getProperty(Startup.ATTACHED);
             if (outcome == null) {
-                return failed("the agent did not start in process " + pid + "; its error stream says why");
+                return failed("the agent did not start in process " + pid + "; see its stderr for the reason");
             }
             spec.commandLine().getOut().println("attached to process " + pid);
             spec.commandLine()

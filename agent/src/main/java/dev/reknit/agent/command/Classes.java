@@ -50,7 +50,7 @@ final class Classes implements AutoCloseable {
             return path;
         }
         if (!Files.isReadable(path)) {
-            throw new IOException(path + " is not there, or cannot be read; name a folder of classes or a jar");
+            throw new IOException(path + " does not exist, or cannot be read; name a folder of classes or a jar");
         }
         try {
             FileSystem jar = FileSystems.newFileSystem(path);

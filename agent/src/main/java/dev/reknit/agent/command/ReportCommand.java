@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** {@code report}: what weaving would do to classes, without doing it. */
 @Command(
         name = "report",
-        description = "Prints what weaving does to classes: each guarded member with its policies, each problem.",
+        description = "Prints the weave report: each guarded member with its policies, and each problem.",
         mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "DIR-OR-JAR", description = "Folders of classes, and jars.")
@@ -39,8 +39,8 @@ final class ReportCommand implements Callable<Integer> {
     @Option(
             names = "--rules",
             paramLabel = "FILE",
-            description = "A file of rules; may be repeated. reknit.rules in the working folder and with the classes is"
-                    + " read, too.")
+            description = "A rule file; may be repeated. reknit.rules is also read from the working directory and the"
+                    + " classes.")
     private List<Path> rules = List.of();
 
     @Spec
@@ -85,7 +85,7 @@ final class ReportCommand implements Callable<Integer> {
         List<RuleFile> files = new ArrayList<>();
         for (Path each : named) {
             if (!Files.isRegularFile(each)) {
-                throw new IOException(each + " is not there; --rules names a file of rules");
+                throw new IOException(each + " does not exist; --rules names a file of rules");
             }
             files.add(RuleFile.parse(each.toString(), Files.readAllBytes(each)));
         }

@@ -42,12 +42,12 @@ final class Refusals {
             Hedge.class,
             Checkpointed.class);
     private static final String OUTLIVE =
-            "objects that outlive the process need members of their own, and aspects see none of"
-                    + " their fields; take Reknit's weaver for their classes";
+            "durable objects need generated members, which aspects cannot add; use Reknit's weaver for"
+                    + " their classes";
 
     private static final String OF_MANY =
-            "what a call changes in many objects is known to classes that log it, and aspects see none of"
-                    + " their fields; take Reknit's weaver for the class and those of the objects";
+            "transactions need write barriers, which aspects cannot add; use Reknit's weaver for the"
+                    + " class and the objects that it changes";
     private static final String RULES = "reknit.rules";
     private static final AtomicBoolean RULES_LOOKED_FOR = new AtomicBoolean();
     private static final String CONTINUATION = "kotlin.coroutines.Continuation";
@@ -121,8 +121,9 @@ final class Refusals {
         }
         for (Class<?> each : method.getParameterTypes()) {
             if (each.getName().equals(CONTINUATION)) {
-                return Optional.of("a suspend function runs in pieces and cannot be made again as one call;"
-                        + " annotate a function that does not suspend");
+                return Optional.of(
+                        "a suspend function runs in several steps and cannot be retried as one call; annotate a"
+                                + " function that does not suspend");
             }
         }
         return foreignStage(method.getReturnType());

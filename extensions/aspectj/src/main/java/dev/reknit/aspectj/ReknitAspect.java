@@ -32,8 +32,8 @@ public final class ReknitAspect {
      */
     @DeclareWarning("durable() && unwoven() && !within(*..*$$*) && !within(*$$*)")
     public static final String NOT_DURABLE =
-            "the class is @Checkpointed, but none of its objects will be saved: that takes"
-                    + " members which aspects do not add; weave the class by Reknit and not by AspectJ";
+            "the class is @Checkpointed, but none of its objects will be saved: that needs members which"
+                    + " aspects cannot add; weave the class with Reknit instead of AspectJ";
 
     private static final String ON_CLASSES = "dev.reknit.Fallback || dev.reknit.Retry || dev.reknit.CircuitBreaker"
             + " || dev.reknit.RateLimit || dev.reknit.Timeout || dev.reknit.Bulkhead || dev.reknit.Hedge"
@@ -47,14 +47,14 @@ public final class ReknitAspect {
     @DeclareWarning(
             "staticinitialization((@(" + ON_CLASSES + ") *) && is(InterfaceType) && !is(AnnotationType)) && unwoven()")
     public static final String NOT_FOR_CLASSES =
-            "policies on an interface guard only the methods that have their code there: AspectJ does not"
-                    + " see that they are for the classes, too; annotate these, or weave them by Reknit";
+            "policies on an interface guard only the methods that have their code there: AspectJ does"
+                    + " not apply them to implementing classes; annotate these, or weave them with Reknit";
 
     /** Said where a method is called whose policies stand where it has no code. */
     @DeclareWarning("call(@(" + ON_METHODS + ") abstract * *(..)) && unwoven()")
     public static final String NOT_FOR_OVERRIDES =
-            "policies on an abstract method guard nothing: AspectJ does not see that they are for the"
-                    + " methods that implement it; annotate these, or weave them by Reknit";
+            "policies on an abstract method guard nothing: AspectJ does not apply them to the methods"
+                    + " that implement it; annotate these, or weave them with Reknit";
 
     private static final ReknitAspect INSTANCE = new ReknitAspect();
 

@@ -59,8 +59,8 @@ class RefusalsTest {
     void objectsThatOutliveTheProcess_areRefused() throws Exception {
         for (String each : List.of("written", "covered")) {
             assertThat(Refusals.reason(Durable.class.getDeclaredMethod(each)))
-                    .hasValueSatisfying(reason -> assertThat(reason)
-                            .startsWith("objects that outlive the process need members of their own"));
+                    .hasValueSatisfying(
+                            reason -> assertThat(reason).startsWith("durable objects need generated members"));
         }
         assertThat(Refusals.reason(Durable.class.getDeclaredMethod("alone"))).isEmpty();
     }

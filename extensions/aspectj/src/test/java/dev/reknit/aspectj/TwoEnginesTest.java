@@ -74,7 +74,7 @@ class TwoEnginesTest {
         assertThat(second.report().problems())
                 .extracting(Problem::line)
                 .containsExactly("Tried: @Retry: left to AspectJ, whose aspect dev.reknit.aspectj.ReknitAspect is woven"
-                        + " into the class already; take either it or Reknit's weaver");
+                        + " into the class already; use either it or Reknit's weaver");
         isTriedThreeTimes();
     }
 
@@ -91,14 +91,14 @@ class TwoEnginesTest {
     void ajcFirstAndObjectsThatOutliveTheProcess_bothSayThatNothingIsSaved() throws Exception {
         compile("@dev.reknit.Checkpointed public class Tried { private int count; }");
         assertThat(compiledWithWarnings())
-                .containsExactly("the class is @Checkpointed, but none of its objects will be saved: that takes members"
-                        + " which aspects do not add; weave the class by Reknit and not by AspectJ");
+                .containsExactly("the class is @Checkpointed, but none of its objects will be saved: that needs members"
+                        + " which aspects cannot add; weave the class with Reknit instead of AspectJ");
         assertThat(byReknit().report().problems())
                 .filteredOn(each -> each.severity() == Problem.Severity.ERROR)
                 .extracting(Problem::line)
                 .containsExactly(
                         "Tried: @Checkpointed: left to AspectJ, whose aspect dev.reknit.aspectj.ReknitAspect is"
-                                + " woven into the class already; take either it or Reknit's weaver");
+                                + " woven into the class already; use either it or Reknit's weaver");
     }
 
     @Test
@@ -107,7 +107,7 @@ class TwoEnginesTest {
         assertThat(compiledWithWarnings())
                 .containsExactly(
                         "policies on an interface guard only the methods that have their code there: AspectJ does"
-                                + " not see that they are for the classes, too; annotate these, or weave them by Reknit");
+                                + " not apply them to implementing classes; annotate these, or weave them with Reknit");
     }
 
     @Test
@@ -121,8 +121,8 @@ class TwoEnginesTest {
         compile("public abstract class Tried { @dev.reknit.Retry abstract void run(); void twice() { run(); } }");
         assertThat(compiledWithWarnings())
                 .containsExactly(
-                        "policies on an abstract method guard nothing: AspectJ does not see that they are for the"
-                                + " methods that implement it; annotate these, or weave them by Reknit");
+                        "policies on an abstract method guard nothing: AspectJ does not apply them to the methods"
+                                + " that implement it; annotate these, or weave them with Reknit");
     }
 
     /** Its superclass may have been left to Reknit's weaver. */

@@ -197,7 +197,7 @@ class ThreeMembersTest {
         Stock here = inventory(test).get(0);
         assertThatThrownBy(here::spoil)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("Inventory.spoil() was taken back: other machines have the object, too");
+                .hasMessageContaining("Inventory.spoil() was rolled back: other machines have the object, too");
         assertThat(here.left("spoiled")).isZero();
     }
 
@@ -266,8 +266,8 @@ class ThreeMembersTest {
         List<String> copy = here.sortedNotes();
         copy.add("z");
         assertThat(copy).containsExactly("x", "y", "z");
-        assertThatThrownBy(() -> here.spoilPart(false)).hasMessageContaining("was taken back");
-        assertThatThrownBy(() -> here.spoilPart(true)).hasMessageContaining("was taken back");
+        assertThatThrownBy(() -> here.spoilPart(false)).hasMessageContaining("was rolled back");
+        assertThatThrownBy(() -> here.spoilPart(true)).hasMessageContaining("was rolled back");
         assertThat(here.keptBytes()).containsExactly(1);
     }
 
@@ -434,7 +434,7 @@ class ThreeMembersTest {
         try (TestMember alone = TestMember.alone(folder.resolve("b"))) {
             assertThatThrownBy(() -> alone.make(Stock.class, "Inventory", "old"))
                     .rootCause()
-                    .hasMessageContaining("replica-b is a member; alone, this program would have an old state");
+                    .hasMessageContaining("replica-b is a member; alone, this process would have stale state");
         }
     }
 }

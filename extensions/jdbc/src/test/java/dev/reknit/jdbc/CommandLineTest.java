@@ -53,7 +53,7 @@ class CommandLineTest {
                         + ProcessHandle.current().pid() + " on ");
         assertThat(run(0, "holders", url, "--json")).contains("\"name\":\"store default\",\"token\":2");
         Stores.of(environment).close();
-        assertThat(run(0, "holders", url)).contains("Nobody has anything there.");
+        assertThat(run(0, "holders", url)).contains("There are no holders.");
     }
 
     @Test

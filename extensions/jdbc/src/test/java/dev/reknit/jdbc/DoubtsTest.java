@@ -25,7 +25,7 @@ class DoubtsTest {
     private Path folder;
 
     @ParameterizedTest
-    @CsvSource({"--keep, 3, is kept.", "--drop, 2, has not happened."})
+    @CsvSource({"--commit, 3, is committed.", "--drop, 2, is rolled back."})
     void doubt_isShownAndEndedByTheCommandLine(String option, long left, String said) {
         JdbcDataSource database = new JdbcDataSource();
         database.setUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
@@ -43,7 +43,7 @@ class DoubtsTest {
             wire.endAt(wire.messages() + each);
             assertThatThrownBy(pay::run).isInstanceOf(StoreException.class);
         }
-        String shown = reknit(1, "doubts", folder.toString());
+        String shown = reknit(1, "in-doubt", folder.toString());
         assertThat(shown).contains("DurableTill.atomically(Runnable)").contains("transaction in jdbc:h2:mem:");
         Matcher id = Pattern.compile("\\w{8}(-\\w{4}){3}-\\w{12}").matcher(shown);
         assertThat(id.find()).isTrue();

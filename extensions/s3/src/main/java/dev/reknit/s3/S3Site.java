@@ -65,7 +65,7 @@ final class S3Site implements Site {
         String endpoint = address.required(ENDPOINT, "https://s3.example.com");
         if (!endpoint.matches("https?://[^/@]+(/.*)?")) {
             throw new IllegalArgumentException(
-                    "the endpoint is no url of a server; allowed: https://HOST[:PORT], or http://…");
+                    "the endpoint is not a server URL; allowed: https://HOST[:PORT], or http://…");
         }
         Region region = Region.of(address.required(REGION, "us-east-1"));
 

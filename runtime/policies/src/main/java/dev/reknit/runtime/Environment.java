@@ -184,7 +184,7 @@ public final class Environment {
     public Binding standIn() {
         if (!STAND_IN.compareAndSet(null, this)) {
             throw new IllegalStateException(
-                    "Another test has all threads of the program; run such tests one at a time");
+                    "Another test has exclusive use of all threads; run such tests one at a time");
         }
         Binding bound = bind();
         return () -> {

@@ -154,9 +154,9 @@ public final class Guard {
             if (!known.contains(each.type())
                     && each.type() != Configured.class
                     && !Policies.QUALIFIERS.contains(each.type())) {
-                throw new IllegalArgumentException("@" + each.type().getSimpleName()
-                        + " is no policy for calls; allowed: "
-                        + known.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));
+                throw new IllegalArgumentException(
+                        "@" + each.type().getSimpleName() + " is not a call policy; allowed: "
+                                + known.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));
             }
             if (!seen.add(each.type())) {
                 throw new IllegalArgumentException(

@@ -176,7 +176,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
             }
         }
         throw new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site
-                + ": a guard has no methods that could be named; allowed: a lambda, ." + allowed);
+                + ": a guard cannot refer to methods by name; allowed: a lambda, ." + allowed);
     }
 
     private static String reference(String attribute) {

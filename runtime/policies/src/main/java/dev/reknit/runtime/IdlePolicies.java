@@ -101,14 +101,13 @@ final class IdlePolicies {
         void checkFailures(String on, String except, List<Found> found) {
             Class<?>[] listed = (Class<?>[]) value(on);
             if (listed.length == 0) {
-                found.add(
-                        new Found(name(), on, "lists nothing, so the policy never acts; list classes or leave it out"));
+                found.add(new Found(name(), on, "is empty, so the policy never applies; list classes or remove it"));
             } else if (Arrays.stream(listed).allMatch(each -> covers(except, each))) {
                 found.add(new Found(
                         name(),
                         except,
                         "covers everything in " + on
-                                + " and wins, so the policy never acts; narrow it or take it out"));
+                                + " and takes precedence, so the policy never applies; narrow it or remove it"));
             }
         }
 

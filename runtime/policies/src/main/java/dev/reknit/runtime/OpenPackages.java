@@ -40,7 +40,7 @@ public final class OpenPackages {
             boolean all = OPENERS.stream().anyMatch(each -> ALL.equals(nameOf(each)));
             directive += " to " + (all ? ALL : OWN.getName());
         }
-        return "module " + type.getModule().getName() + " must say \"" + directive + '"';
+        return "module " + type.getModule().getName() + " must declare \"" + directive + '"';
     }
 
     private static String nameOf(PackageOpener opener) {

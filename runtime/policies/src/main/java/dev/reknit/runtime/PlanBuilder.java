@@ -181,9 +181,10 @@ final class PlanBuilder {
             String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
             environment.publish(new Event.PlanFailed(
                     method.site(),
-                    new IllegalStateException(what + " was woven around the method, but is not in the class any more: a"
-                            + " tool that shrinks or obfuscates has taken out annotations; have it keep them"
-                            + " (for ProGuard, -keepattributes RuntimeVisibleAnnotations,AnnotationDefault)")));
+                    new IllegalStateException(
+                            what + " was woven around the method, but a shrinker or obfuscator has removed the"
+                                    + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
+                                    + " RuntimeVisibleAnnotations,AnnotationDefault)")));
         }
     }
 

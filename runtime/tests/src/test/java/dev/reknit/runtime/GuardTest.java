@@ -92,8 +92,8 @@ class GuardTest {
                 .isEqualTo(new Event.PolicyWithoutEffect(
                         new Site(GuardTest.class, "prices"),
                         "Hedge",
-                        "delay is 100ms, and @Timeout ends attempts after 80ms, so there is never a second one; lower delay,"
-                                + " or raise Timeout.value"));
+                        "delay is 100ms, and @Timeout ends attempts after 80ms, so no hedged attempt ever starts;"
+                                + " lower delay, or raise Timeout.value"));
     }
 
     @Test
@@ -122,14 +122,14 @@ class GuardTest {
                 .extracting(each -> each.policy() + "."
                         + each.reason().substring(0, each.reason().indexOf(',')))
                 .containsExactlyInAnyOrder(
-                        "Retry.retryOn lists nothing",
-                        "CircuitBreaker.failOn lists nothing",
-                        "Fallback.applyOn lists nothing",
-                        "Redundant.failOn lists nothing",
-                        "Retry.abortOn covers everything in retryOn and wins",
-                        "CircuitBreaker.skipOn covers everything in failOn and wins",
-                        "Fallback.skipOn covers everything in applyOn and wins",
-                        "Redundant.skipOn covers everything in failOn and wins");
+                        "Retry.retryOn is empty",
+                        "CircuitBreaker.failOn is empty",
+                        "Fallback.applyOn is empty",
+                        "Redundant.failOn is empty",
+                        "Retry.abortOn covers everything in retryOn and takes precedence",
+                        "CircuitBreaker.skipOn covers everything in failOn and takes precedence",
+                        "Fallback.skipOn covers everything in applyOn and takes precedence",
+                        "Redundant.skipOn covers everything in failOn and takes precedence");
     }
 
     @Test
@@ -324,15 +324,16 @@ class GuardTest {
                 retry().with(Retry::maxRetries, -2));
         refuses("Guard GuardTest.prices: Retry is given twice; allowed: each policy once", retry(), retry());
         refuses(
-                "Guard GuardTest.prices: Retry.on = \"isStale\" on GuardTest.prices: a guard has no methods that could be"
-                        + " named; allowed: a lambda, .test(Retry::on, result -> ...)",
+                "Guard GuardTest.prices: Retry.on = \"isStale\" on GuardTest.prices: a guard cannot refer"
+                        + " to methods by name; allowed: a lambda, .test(Retry::on, result -> ...)",
                 retry().with(Retry::on, "isStale"));
         refuses(
                 "Guard GuardTest.prices: Fallback on GuardTest.prices: exactly one of value and fallbackMethod must be given",
                 policy(Fallback.class));
         assertThatThrownBy(() -> Guard.of("prices", policy(Checkpointed.class)))
                 .hasMessageStartingWith(
-                        "Guard GuardTest.prices: @Checkpointed is no policy for calls; allowed: LeaderOnly, Fallback, Retry");
+                        "Guard GuardTest.prices: @Checkpointed is not a call policy; allowed: LeaderOnly,"
+                                + " Fallback, Retry");
     }
 
     @Test

@@ -11,7 +11,6 @@ import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.event.Event;
-import dev.reknit.runtime.time.WorkerPool;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -217,7 +216,7 @@ class OnTimeTest {
 
     @Test
     void allThreadsAreTaken_thatIsToldAndAttemptsWaitForTheirTime() throws Exception {
-        run("-D" + WorkerPool.MOST + "=1", WithOneThread.class, "[ThreadsExhausted[threads=1]]");
+        run("-Dreknit/threads/max=1", WithOneThread.class, "[ThreadsExhausted[threads=1]]");
     }
 
     /** Runs a program to its end; the last line that it says is to be a certain one. */

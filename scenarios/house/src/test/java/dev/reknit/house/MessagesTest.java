@@ -36,18 +36,18 @@ class MessagesTest {
             "there is no method ",
             ": there is no class ",
             "binary names of classes that … sees, such as com.acme.Foo$Inner…: there is no such class",
-            ".… was not called, since what it changes would not be saved: ",
+            ".… was not called, since its changes would not be saved: ",
             "a comma and another policy",
             "the name of a policy",
             "there is no pointcut",
-            "\"…\" is not supported, for it asks what is known only while the program runs, or is not about methods",
+            "\"…\" is not supported, because it depends on run-time information, or does not select methods",
             "there is no pointcut ",
             "numbers of type ",
-            "a text in double quotes",
-            "a text with the escapes of Java",
+            "a string in double quotes",
+            "a string with the escapes of Java",
             "the binary name of a class, such as java.io.IOException",
             "binary names with their packages, such as java.io.IOException",
-            "is made of …, which was ");
+            "has state of type …, which was ");
 
     @Test
     void problemsOfAnnotations_endWithWhatToDo() {

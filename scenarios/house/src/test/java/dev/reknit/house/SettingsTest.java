@@ -30,7 +30,7 @@ class SettingsTest {
     private static final Pattern OPTIONS = Pattern.compile("ALLOWED = \"([^\"]+)\"");
 
     /** What each store knows, besides the words of its kind. */
-    private static final Set<String> OF_ALL_STORES = Set.of("type", "onFailure", "giveUp");
+    private static final Set<String> OF_ALL_STORES = Set.of("type", "onFailure", "skipEntries", "giveUp");
 
     @Test
     void parametersOfThePlugin() throws IOException {

@@ -50,7 +50,7 @@ class StoredDataTest {
     void backupsOfAStore_areRestoredAndContinued(Release release) throws IOException {
         release.unpack("backups", folder);
         String restore = "reknit restore backups --key-variable KEYS --to reknit-store --replace";
-        String keys = "store.default.encryption=variable:KEYS";
+        String keys = "store.default.encryption=env:KEYS";
         try (Application application = start(keys)) {
             assertThat(application.run(restore + " --backup 1", "state")).isEqualTo(release.expected("backups-first"));
         }

@@ -172,7 +172,7 @@ public abstract class DamageContract extends Places {
                 new PrintWriter(said),
                 new PrintWriter(said),
                 Stream.of(command).map(String::valueOf).toArray(String[]::new));
-        assertThat(said.toString()).doesNotContain("an error of its own");
+        assertThat(said.toString()).doesNotContain("Internal error");
         notices.add(said.toString());
         return code == 0;
     }

@@ -223,7 +223,7 @@ class QuorumTest {
         reknit(0, "quorum", "create", String.join(",", at("x"), at("y"), at("z")));
         assertThat(reknit(3, "quorum", "admit", all, at("x"))).contains("another quorum");
         assertThat(reknit(3, "quorum", "status", at("a") + "," + at("x"))).contains("different quorums");
-        assertThat(reknit(3, "quorum", "remove", all, at("q"))).contains("is no member");
+        assertThat(reknit(3, "quorum", "remove", all, at("q"))).contains("is not a member");
         Files.createSymbolicLink(above.resolve("alias"), above.resolve("a"));
         assertThat(reknit(3, "quorum", "admit", all, at("alias"))).contains("the same store");
     }

@@ -44,7 +44,7 @@ public abstract class RepositoryContract extends Places {
     }
 
     private String[] schedule() {
-        return new String[] {"backup.to=" + repository, "backup.atEnd=on", "backup.keep=1 latest"};
+        return new String[] {"backup.to=" + repository, "backup.onShutdown=on", "backup.keep=1 latest"};
     }
 
     @Test

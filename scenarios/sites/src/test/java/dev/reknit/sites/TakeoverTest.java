@@ -165,7 +165,7 @@ class TakeoverTest {
 
     @Test
     void mountStaysAway_isNotFilledAndTheStoreEnds() throws IOException {
-        Ledger ledger = ledger(start("first", "ship.maxLoss=0", "ship.patience=3s"));
+        Ledger ledger = ledger(start("first", "ship.maxLoss=0", "ship.timeout=3s"));
         Files.move(at("site"), at("unmounted"));
         Files.createDirectory(at("site"));
         assertThatThrownBy(() -> ledger.book("unsure"))
@@ -333,7 +333,7 @@ class TakeoverTest {
         assertThat(textOf(at("site"))).doesNotContain("confidential");
         assertThat(takeOver(3)).contains("--key-file");
         assertThat(takeOver(0, "--dry-run", "--key-file", keys, "--backups", at("fetched")))
-                .contains("Backups that are whole: 1.");
+                .contains("Complete backups: 1.");
         reknit(0, "standby", at("site"), "--backups", at("fetched"), "--once");
         takeOver(0, "--key-file", keys);
         Program second = start("second", "encryption=file:" + keys, "backup.to=" + at("new"), "backup.atEnd=on");
@@ -413,7 +413,7 @@ class TakeoverTest {
         assertThatThrownBy(() -> book("", "ship.to=" + at("first/in"))).hasMessageContaining("another disk");
         assertThatThrownBy(() -> book("", "ship.to=")).hasMessageContaining("nothing is shipped");
         assertThatThrownBy(() -> book("", "ship.every=0s")).hasMessageContaining("allowed: 1ms to");
-        assertThatThrownBy(() -> book("", "onFailure=memory")).hasMessageContaining("after a take-over");
+        assertThatThrownBy(() -> book("", "onFailure=memory")).hasMessageContaining("after a takeover");
         assertThatThrownBy(() -> book("", link("nowhere"))).hasMessageContaining("is not opened");
         assertThat(takeOver(3)).contains("no store was shipped there");
     }

@@ -89,7 +89,7 @@ public abstract class LogContract extends StoreContract {
     void acknowledgedRecords_areSafe() {
         for (Durability each : new Durability[] {Durability.SYNC, Durability.GROUP}) {
             long position = appended().append(store(), 10, each);
-            assertTrue(store().durable() >= position, () -> each + " returned before the record was safe");
+            assertTrue(store().durable() >= position, () -> each + " returned before the record was durable");
         }
         long position = appended().append(store(), 10, Durability.ASYNC);
         store().awaitDurable(position);
@@ -121,7 +121,7 @@ public abstract class LogContract extends StoreContract {
         appended().appendMany(store(), MANY);
         long before = appended().last() - 50;
         store().prune(before);
-        assertTrue(store().first() <= before, "more was given up than was allowed");
+        assertTrue(store().first() <= before, "more was pruned than was allowed");
         assertEquals(appended().from(store().first()), Appended.read(store(), store().first()));
         if (store().first() > 1) {
             assertThrows(IllegalArgumentException.class, () -> Appended.read(store(), store().first() - 1));

@@ -93,7 +93,7 @@ public abstract class SnapshotContract extends StoreContract {
             assertEquals(position, snapshot.position());
             assertTrue(snapshot.bytes() > 0);
             assertTrue(snapshot.created().isAfter(begun));
-            assertTrue(store().durable() >= position, "the snapshot tells of a record that is not safe");
+            assertTrue(store().durable() >= position, "the snapshot covers a record that is not durable");
         }
         assertEquals(written, store().snapshots());
         assertEquals(written, reopened().snapshots());

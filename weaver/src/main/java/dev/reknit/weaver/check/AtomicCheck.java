@@ -21,8 +21,9 @@ final class AtomicCheck implements Check {
         if (method.isAsynchronous()) {
             problems.error(
                     subject,
-                    "returns a stage: others could change the objects before it completes, and what they see could be taken"
-                            + " back; annotate a method that returns when the change is done");
+                    "returns a stage: other calls could use the objects before it completes, and see"
+                            + " changes that are later rolled back; annotate a method that returns when the change"
+                            + " is done");
         }
         if (subject.annotation().number("lockTimeout") < 1) {
             problems.error(
@@ -48,13 +49,14 @@ final class AtomicCheck implements Check {
         if (method.annotation(JournaledCheck.ANNOTATION).isPresent()) {
             problems.error(
                     subject,
-                    "cannot go with @Journaled: an atomic call is durable when it returns; take" + " @Journaled off");
+                    "cannot be combined with @Journaled: an atomic call is durable when it returns;"
+                            + " remove @Journaled");
         }
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(
                     subject,
-                    "cannot go with @Checkpointed on the method: a call that throws is taken back, whatever it threw; take"
-                            + " @Checkpointed off the method");
+                    "cannot be combined with @Checkpointed on the method: a call that throws is rolled"
+                            + " back, whatever it threw; remove @Checkpointed from the method");
         }
     }
 
@@ -73,16 +75,17 @@ final class AtomicCheck implements Check {
                     WeaveCode.ATOMIC_THREADS_EXCLUDED,
                     subject,
                     "hands work to other threads by " + String.join(", ", threads)
-                            + ", which do not take part: what they change stays if the call fails, and they wait for the objects that it"
-                            + " holds; do that work in this thread, or when the call has returned");
+                            + ", which are outside the transaction: their changes are not rolled back, and they"
+                            + " block on the objects that it holds; do that work in this thread, or when the call"
+                            + " has returned");
         }
         if (!databases.isEmpty() && subject.types().index().find(JOINS).isEmpty()) {
             problems.warning(
                     WeaveCode.ATOMIC_DATABASE_EXCLUDED,
                     subject,
                     "changes a database by " + String.join(", ", databases)
-                            + ", which commits by itself; have it take part by an AtomicDataSource of reknit-jdbc, or change it when the call"
-                            + " has returned");
+                            + ", which commits separately; enlist it with an AtomicDataSource of reknit-jdbc, or"
+                            + " change it when the call has returned");
         }
     }
 }

@@ -27,7 +27,9 @@ final class BackedUpCheck implements Check {
         Units.warn(subject.declaration(), problems, "maxWaitUnit", List.of("maxWait"));
         if (subject.hasPolicy("Ldev/reknit/Hedge;")) {
             problems.error(
-                    subject, "cannot go with @Hedge: two attempts would write the same files; take one of the two off");
+                    subject,
+                    "cannot be combined with @Hedge: two attempts would write the same files; remove one"
+                            + " of the two");
         }
     }
 

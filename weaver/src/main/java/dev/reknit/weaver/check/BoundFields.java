@@ -66,8 +66,8 @@ final class BoundFields extends MethodVisitor {
                     WeaveCode.STATE_BINDING_LOST,
                     at,
                     "has a constructor that binds something to the object in " + each
-                            + ", which recovery replaces, so that what goes to the first one is lost; make the field final, or"
-                            + " bind it in a method with @AfterRecovery");
+                            + ", which recovery replaces, so writes to the original are lost; make the field"
+                            + " final, or bind it in a method with @AfterRecovery");
         }
     }
 

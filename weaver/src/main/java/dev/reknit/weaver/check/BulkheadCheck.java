@@ -32,7 +32,7 @@ final class BulkheadCheck implements Check {
                     declaration,
                     "maxWait",
                     numbers.maxWait(),
-                    "has no effect with waitingTaskQueue = 0, where nobody may wait; set waitingTaskQueue");
+                    "has no effect with waitingTaskQueue = 0, which disables the queue; set waitingTaskQueue");
         } else if (subject.isOwn()
                 && bulkhead.isWritten("waitingTaskQueue")
                 && numbers.waitingTaskQueue() > 0
@@ -50,7 +50,7 @@ final class BulkheadCheck implements Check {
                     declaration,
                     "adaptive",
                     true,
-                    "has no effect with value = 1, below which no limit is; raise value, the upper bound");
+                    "has no effect with value = 1, the lowest possible limit; raise value, the upper bound");
         }
         Units.warn(declaration, problems, "maxWaitUnit", List.of("maxWait"));
     }

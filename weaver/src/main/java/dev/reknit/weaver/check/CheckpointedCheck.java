@@ -37,8 +37,8 @@ final class CheckpointedCheck implements Check {
         if (method.isStatic()) {
             problems.error(
                     subject,
-                    "is static, so there is no object whose state could be restored;"
-                            + " make it an instance method, or take the annotation off");
+                    "is static, so there is no object whose state could be restored; make it an instance"
+                            + " method, or remove the annotation");
         }
         if (method.isAsynchronous()) {
             problems.error(
@@ -67,7 +67,7 @@ final class CheckpointedCheck implements Check {
                     subject,
                     "arguments",
                     true,
-                    "has no effect, since " + method.display() + " has no parameters; take it out");
+                    "has no effect, since " + method.display() + " has no parameters; remove it");
         }
         checkOnlyAboutCalls(subject, Map.of(), problems);
         StateWalk walk = StateWalk.captured(subject.types());
@@ -90,7 +90,7 @@ final class CheckpointedCheck implements Check {
                         each,
                         subject.annotation().value(each),
                         "restoreOn, skipOn, arguments",
-                        "is about objects, not about calls; write it where the class is annotated, or leave it out");
+                        "applies to objects, not to calls; move it to the annotation of the class, or remove it");
             }
         }
     }
@@ -111,8 +111,8 @@ final class CheckpointedCheck implements Check {
                     WeaveCode.WRITE_NOT_JOURNALED,
                     subject,
                     "writes " + String.join(", ", written)
-                            + ", and is not @Journaled as others are: what it changes is not safe when it returns,"
-                            + " but with the next journaled call or checkpoint; annotate it, too");
+                            + ", and is not @Journaled as others are: its changes become durable only with the"
+                            + " next journaled call or checkpoint; annotate it, too");
         }
     }
 

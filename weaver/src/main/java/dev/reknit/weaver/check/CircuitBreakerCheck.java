@@ -61,7 +61,7 @@ final class CircuitBreakerCheck implements Check {
         }
         if (breaker.constant("window").equals("COUNT")) {
             for (String each : List.of("windowDuration", "windowDurationUnit")) {
-                warn(subject, problems, each, "has no effect with window = COUNT; write window = TIME, or take it out");
+                warn(subject, problems, each, "has no effect with window = COUNT; write window = TIME, or remove it");
             }
         } else {
             Units.warn(subject, problems, "windowDurationUnit", List.of("windowDuration"));

@@ -58,15 +58,16 @@ final class Constants {
                     WeaveCode.STATE_CONSTANT_COPIED,
                     durable,
                     "may refer to " + constant
-                            + ", which comes back as a copy, since its class has fields that are not final;"
-                            + " do not compare it by ==, and use null or a field of the durable object in its place");
+                            + ", which is recovered as a copy, since its class has fields that are not final; do"
+                            + " not compare it by ==, and use null or a field of the durable object in its place");
         } else if (findChanging()) {
             problems.warning(
                     WeaveCode.STATE_CONSTANT_MUTABLE,
                     durable,
                     "may refer to " + constant + ", of which only the name is saved, so that changes of "
                             + String.join(", ", changing)
-                            + " are neither saved nor taken back; keep that in the durable object, or mark it @Ephemeral");
+                            + " are neither saved nor rolled back; keep that in the durable object, or mark it"
+                            + " @Ephemeral");
         }
     }
 

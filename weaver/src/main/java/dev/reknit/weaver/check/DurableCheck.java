@@ -39,7 +39,7 @@ final class DurableCheck {
                     "store",
                     said.text("store"),
                     "the name of a store",
-                    "is no name; name a store, as reknit.store.<name>.folder does, or leave it out");
+                    "is not a valid name; name a store, as reknit.store.<name>.folder does, or leave it out");
         }
         StateTypes state = StateTypes.of(at.type(), at.index());
         checkFormerNames(state);
@@ -62,8 +62,8 @@ final class DurableCheck {
                 problems.error(
                         at,
                         "has a constructor that writes " + String.join(", ", written)
-                                + " after this(…), by when the object has its saved state; pass it to the constructor that is"
-                                + " called, and write it there");
+                                + " after this(…), when the saved state is already recovered; pass it to the"
+                                + " constructor that is called, and write it there");
             }
         }
     }
@@ -76,12 +76,12 @@ final class DurableCheck {
                         ? "an enum"
                         : (type.access() & Opcodes.ACC_RECORD) != 0 ? "a record" : "";
         if (!kind.isEmpty()) {
-            problems.error(at, "is on " + kind + ", which has no objects that change; annotate the class that has");
+            problems.error(at, "is on " + kind + ", which has no mutable instances; annotate a class that has");
         } else if (type.local()) {
             problems.error(
                     at,
-                    "is on a class that is declared in code, of which the name changes when others are added before it, so"
-                            + " that its objects could not be found again; make it a class of its own");
+                    "is on a local or anonymous class, whose name is not stable, so that its objects"
+                            + " could not be found again; make it a top-level or static nested class");
         }
     }
 
@@ -105,7 +105,7 @@ final class DurableCheck {
                     problems.error(
                             at,
                             "objects of " + former + " in the store could be of " + Display.dotted(other) + " or of "
-                                    + Display.dotted(each) + "; take that out of one's @FormerNames");
+                                    + Display.dotted(each) + "; remove the name from one @FormerNames");
                 }
             }
         }

@@ -11,9 +11,9 @@ final class EphemeralCheck implements Check {
         FieldModel field = Objects.requireNonNull(subject.field());
         if (field.isStatic()) {
             problems.warning(
-                    subject, "has no effect on a static field, which is not part of an object's state; take it off");
+                    subject, "has no effect on a static field, which is not part of an object's state; remove it");
         } else if ((field.access() & Opcodes.ACC_TRANSIENT) != 0) {
-            problems.warning(subject, "has no effect on a transient field, which is not captured anyway; take it off");
+            problems.warning(subject, "has no effect on a transient field, which is not captured anyway; remove it");
         }
     }
 }

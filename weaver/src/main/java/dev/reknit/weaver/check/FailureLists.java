@@ -65,7 +65,7 @@ final class FailureLists {
                     on,
                     List.of(),
                     "one or more classes",
-                    "lists nothing, so the policy never acts; list classes or leave it out");
+                    "is empty, so the policy never applies; list classes or remove it");
         }
     }
 
@@ -88,7 +88,7 @@ final class FailureLists {
                     skipped,
                     null,
                     "covers everything in " + on + " = " + Display.value(taken)
-                            + " and wins, so the policy never acts; narrow it or take it out");
+                            + " and takes precedence, so the policy never applies; narrow it or remove it");
             return;
         }
         for (Type each : taken) {
@@ -98,14 +98,14 @@ final class FailureLists {
                         except,
                         each,
                         null,
-                        "is in " + on + " too, and " + except + " wins; keep it in one of the two");
+                        "is in " + on + " too, and " + except + " takes precedence; keep it in one of the two");
             } else if (covered(each, skipped)) {
                 problems.warning(
                         at.declaration(),
                         on,
                         each,
                         "has no effect, since " + except + " = " + Display.value(skipped)
-                                + " covers it and wins; take it out");
+                                + " covers it and takes precedence; remove it");
             }
         }
     }
@@ -117,8 +117,8 @@ final class FailureLists {
                     at.declaration(),
                     on,
                     values().types(on),
-                    "does not cover dev.reknit.TimeoutException, so a call that @Timeout ends is no failure here; add it, or"
-                            + " name it in " + except);
+                    "does not cover dev.reknit.TimeoutException, so a call that times out does not count"
+                            + " as a failure here; add it, or name it in " + except);
         }
     }
 
@@ -177,8 +177,9 @@ final class FailureLists {
                         at,
                         list,
                         each,
-                        "is not declared by " + at.guarded().display() + ", so it occurs only where code throws it all"
-                                + " the same, as with @SneakyThrows; declare it with throws, or take it out here");
+                        "is not declared by " + at.guarded().display()
+                                + ", so it occurs only where code throws it undeclared, as with @SneakyThrows;"
+                                + " declare it with throws, or remove it here");
             }
         }
     }

@@ -26,13 +26,14 @@ final class FallbackCheck implements Check {
                     "value",
                     handler,
                     null,
-                    "stands beside fallbackMethod = \"" + fallback.text("fallbackMethod") + "\"; give one of the two");
+                    "is combined with fallbackMethod = \"" + fallback.text("fallbackMethod")
+                            + "\"; set only one of the two");
         } else if (byHandler) {
             FallbackHandlers.check(subject, problems, handler);
         } else if (byMethod) {
             new FallbackMethods(subject, problems, failures).check();
         } else if (!fallback.flag("lastKnownGood")) {
-            problems.error(subject.declaration(), "says no fallback; give fallbackMethod, value or lastKnownGood");
+            problems.error(subject.declaration(), "specifies no fallback; set fallbackMethod, value or lastKnownGood");
         }
         checkLastKnownGood(subject, problems);
     }
@@ -50,7 +51,7 @@ final class FallbackCheck implements Check {
                             subject,
                             each,
                             fallback.value(each),
-                            "has no effect without lastKnownGood; write lastKnownGood = true, or take it out");
+                            "has no effect without lastKnownGood; write lastKnownGood = true, or remove it");
                 }
             }
             return;
@@ -61,7 +62,7 @@ final class FallbackCheck implements Check {
                     "lastKnownGood",
                     true,
                     null,
-                    "stands on a method that returns nothing to keep; take it off");
+                    "is on a method that returns nothing to cache; remove it");
         }
         Units.warn(subject, problems, "maxAgeUnit", List.of("maxAge"));
         String part = ReadOnceTypes.in(StandIn.value(subject.guarded(), subject.types()), subject.types());
@@ -70,8 +71,8 @@ final class FallbackCheck implements Check {
                     subject,
                     "lastKnownGood",
                     true,
-                    "keeps nothing, since the result is or holds a " + part
-                            + ", which can be read once only; return what is in it");
+                    "caches nothing, since the result is or holds a " + part
+                            + ", which can be read once only; return its content");
         }
     }
 }

@@ -47,7 +47,7 @@ final class FallbackMethods {
         } else if (!named.isEmpty()) {
             error(
                     allowed(),
-                    "does not fit: found "
+                    "has the wrong signature: found "
                             + Display.signatures(
                                     named.stream().map(Located::method).toList()));
         } else if (hierarchy.isComplete()) {
@@ -84,7 +84,8 @@ final class FallbackMethods {
                     "is the guarded method itself"
                             + (at.isOwn()
                                     ? "; name another"
-                                    : "; make it private, so that the annotation of the class is not for it"));
+                                    : "; make it private, so that the annotation of the class does not"
+                                            + " apply to it"));
             return;
         }
         StandIn.check(at, problems, ATTRIBUTE, fallback);
@@ -130,7 +131,7 @@ final class FallbackMethods {
         Map<String, MethodModel> way = new LinkedHashMap<>();
         List<String> cycle = cycle(at.guarded(), way);
         if (cycle != null) {
-            error(null, "leads back: " + String.join(" > ", cycle) + "; take @Fallback off one of them");
+            error(null, "forms a cycle: " + String.join(" > ", cycle) + "; remove @Fallback from one of them");
         }
     }
 

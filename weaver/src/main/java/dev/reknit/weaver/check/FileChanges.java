@@ -41,20 +41,23 @@ final class FileChanges {
                         WeaveCode.ATOMIC_FILES_EXCLUDED,
                         subject,
                         "may change files by " + String.join(", ", possible)
-                                + ", which do not take part: they stay as they are if the call fails; change them when it has returned");
+                                + ", which are outside the transaction and are not rolled back; change them when"
+                                + " the call has returned");
             }
         } else if (subject.hasPolicy(BACKED_UP)) {
             problems.warning(
                     WeaveCode.ATOMIC_FILES_EXCLUDED,
                     subject,
                     "changes files by " + String.join(", ", changes)
-                            + ", which @BackedUp puts back if the call fails, but not if the process ends in it; where that matters, use an Outbox");
+                            + ", which @BackedUp restores if the call fails, but not if the process crashes during"
+                            + " it; where that matters, use an Outbox");
         } else {
             problems.error(
                     subject,
                     "changes files by " + String.join(", ", changes)
-                            + ", which cannot take part: they would stay as they are if the call fails; change them when it has returned, or"
-                            + " by an Outbox, or add @BackedUp for their folder to this method");
+                            + ", which are outside the transaction and would not be rolled back; change them when"
+                            + " the call has returned, or by an Outbox, or add @BackedUp for their folder to this"
+                            + " method");
         }
     }
 

@@ -16,7 +16,8 @@ final class FormerNamesCheck implements Check {
         List<String> names = subject.annotation().texts("value");
         for (String each : names) {
             if (each.isBlank() || each.chars().anyMatch(Character::isWhitespace)) {
-                problems.error(subject, "value", each, "names as they were in the source", "is no name; take it out");
+                problems.error(
+                        subject, "value", each, "names as they were in the source", "is not a valid name; remove it");
             }
         }
         FieldModel field = subject.field();
@@ -24,7 +25,7 @@ final class FormerNamesCheck implements Check {
             return;
         }
         if (!State.has(field)) {
-            problems.warning(subject, "has no effect on a field that is not saved; take it off");
+            problems.warning(subject, "has no effect on a field that is not saved; remove it");
             return;
         }
         for (FieldModel each : subject.type().fields()) {
@@ -45,7 +46,7 @@ final class FormerNamesCheck implements Check {
                     "value",
                     names,
                     null,
-                    "has " + both + ", which is a name of " + other.name() + ", too; take it out of one of the two");
+                    "has " + both + ", which is a name of " + other.name() + ", too; remove it from one of the two");
         }
     }
 

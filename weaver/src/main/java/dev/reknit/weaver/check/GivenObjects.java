@@ -32,8 +32,9 @@ final class GivenObjects {
                         WeaveCode.STATE_ARGUMENT_OVERWRITTEN,
                         at,
                         "keeps in " + each.name()
-                                + " what its constructor is given, and recovery makes that what it was when it was saved; mark"
-                                + " the field @Ephemeral if it is a service, or make the object in the constructor if it is state");
+                                + " a constructor argument, which recovery overwrites with the saved state; mark"
+                                + " the field @Ephemeral if it is a service, or create the object in the"
+                                + " constructor if it is state");
             }
         }
     }

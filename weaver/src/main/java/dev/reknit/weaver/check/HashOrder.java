@@ -45,9 +45,10 @@ final class HashOrder {
             problems.warning(
                     WeaveCode.REPLAY_ORDER_UNSTABLE,
                     subject,
-                    "may go through " + String.join(", ", fields)
-                            + ", whose keys have no hashCode of their own, so that a HashMap or HashSet has another order in each process:"
-                            + " the call is saved as values, and replicas may differ; use a LinkedHashMap, LinkedHashSet or EnumMap");
+                    "may iterate over " + String.join(", ", fields)
+                            + ", whose keys do not override hashCode, so that a HashMap or HashSet has another"
+                            + " order in each process: the call is saved as values, and replicas may differ; use a"
+                            + " LinkedHashMap, LinkedHashSet or EnumMap");
         }
     }
 

@@ -23,22 +23,24 @@ final class HedgeCheck implements Check {
         Units.warn(subject.declaration(), problems, "delayUnit", List.of("delay"));
         BudgetNumbersCheck.warnWithoutBudget(subject.declaration(), problems);
         MethodModel method = subject.guarded();
-        ReadOnceTypes.warn(subject, problems, "there is no second attempt beside the first");
+        ReadOnceTypes.warn(subject, problems, "no hedged attempt is started");
         if (subject.isOwn() && subject.declares("Ldev/reknit/Idempotent;", "value", false)) {
-            problems.error(subject, "cannot go with @Idempotent(false), which forbids a second attempt; remove @Hedge");
+            problems.error(
+                    subject,
+                    "cannot be combined with @Idempotent(false), which forbids a second attempt; remove @Hedge");
         }
         if (subject.isCheckpointed()) {
             problems.error(
                     subject,
-                    "cannot go with " + subject.checkpointing()
-                            + ": attempts on one object exclude each other, so the second would"
-                            + " only begin when the first has ended; take one of the two off");
+                    "cannot be combined with " + subject.checkpointing()
+                            + ": attempts on one object exclude each other, so the second would only begin when"
+                            + " the first has ended; remove one of the two");
         }
         if (method.has(Opcodes.ACC_SYNCHRONIZED)) {
             problems.error(
                     subject,
-                    "cannot go with synchronized: the second attempt would only begin when the first has ended; lock"
-                            + " what must be exclusive inside the method");
+                    "cannot be combined with synchronized: the second attempt would only begin when the"
+                            + " first has ended; lock what must be exclusive inside the method");
         }
         if (!method.isAsynchronous()) {
             SharedChannels.readBy(subject)
@@ -50,8 +52,8 @@ final class HedgeCheck implements Check {
         Transactions.around(subject)
                 .ifPresent(transactional -> problems.warning(
                         subject,
-                        "makes its second attempt on another thread, where the transaction of " + transactional
-                                + " is not: what that attempt writes stays when the call fails; begin the transaction"
+                        "runs its second attempt on another thread, outside the transaction of " + transactional
+                                + ": its writes are not rolled back when the call fails; begin the transaction"
                                 + " inside the method"));
     }
 }

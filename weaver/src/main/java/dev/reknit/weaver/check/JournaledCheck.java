@@ -23,8 +23,8 @@ final class JournaledCheck implements Check {
         if (!DurableCheck.isDurable(subject)) {
             problems.error(
                     subject,
-                    "is on a method of a class that is not @Checkpointed as a whole, so its objects are in no store;"
-                            + " annotate the class");
+                    "is on a method of a class that is not @Checkpointed at class level, so its objects"
+                            + " are in no store; annotate the class");
         }
         if (method.isStatic()) {
             problems.error(subject, "is static, so there is no object that it changes; make it an instance method");
@@ -47,8 +47,8 @@ final class JournaledCheck implements Check {
                 problems.warning(
                         WeaveCode.JOURNALED_METHOD_WAITS,
                         subject,
-                        "calls wait(), and keeps out the journaled calls on the object that could notify it; wait before, in a method that is"
-                                + " not journaled");
+                        "calls wait(), and blocks the journaled calls on the object that could notify"
+                                + " it; wait before, in a method that is not journaled");
             }
         });
         checkAlone(subject, method, problems);
@@ -59,8 +59,8 @@ final class JournaledCheck implements Check {
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(
                     subject,
-                    "cannot go with @Checkpointed on the method: a call that throws did not happen, whatever it threw;"
-                            + " take @Checkpointed off the method");
+                    "cannot be combined with @Checkpointed on the method: a call that throws is rolled"
+                            + " back, whatever it threw; remove @Checkpointed from the method");
         }
     }
 
@@ -72,7 +72,7 @@ final class JournaledCheck implements Check {
                 problems.error(
                         subject,
                         "argument " + (i + 1) + " is a " + Display.dotted(name)
-                                + ", which is code and cannot be written; pass what it works with");
+                                + ", which is code and cannot be saved; pass its data instead");
             }
         }
         StateWalk walk = StateWalk.saved(subject.types());

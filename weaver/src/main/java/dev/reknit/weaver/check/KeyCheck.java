@@ -29,21 +29,21 @@ final class KeyCheck implements Check {
         if (!mayBeInherited && !DurableCheck.isDurable(subject)) {
             problems.error(
                     subject,
-                    "is on a field of a class that is not @Checkpointed as a whole; annotate the class, or take this"
-                            + " off");
+                    "is on a field of a class that is not @Checkpointed at class level; annotate the"
+                            + " class, or remove this");
         }
         if (field.isStatic() || !field.isFinal()) {
             problems.error(
                     subject,
                     "is on a field that is " + (field.isStatic() ? "static" : "not final")
-                            + ", but what tells objects apart is an object's own and stays; make it a final instance"
+                            + ", but a key must identify one object and never change; make it a final instance"
                             + " field");
         }
         if (!isKey(subject, Type.getType(field.descriptor()))) {
             problems.error(
                     subject,
                     "is on a " + Type.getType(field.descriptor()).getClassName()
-                            + ", which has no text that tells objects apart; use one of " + KINDS);
+                            + ", which has no unique string form; use one of " + KINDS);
         }
         checkAlone(subject, field, problems);
     }
@@ -72,7 +72,7 @@ final class KeyCheck implements Check {
                     problems.error(
                             subject,
                             "is on a second field, beside " + type.simpleName() + "." + each.name()
-                                    + "; keep one, of both together if need be");
+                                    + "; use one key, combining both if necessary");
                     return;
                 }
             }

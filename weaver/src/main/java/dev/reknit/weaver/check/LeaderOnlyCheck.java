@@ -15,8 +15,8 @@ final class LeaderOnlyCheck implements Check {
         if (subject.guarded().result().getSort() != Type.VOID) {
             problems.error(
                     subject,
-                    "is for methods without a result, since where another program leads, there is none; make it void, or"
-                            + " take @Locked");
+                    "is for methods without a result, since calls are skipped unless this process is the"
+                            + " leader; make it void, or use @Locked");
         }
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Types of which objects are no data: the runtime takes them for no part of the state when it restores that, and no store can have them. */
 final class NoData {
-    private static final String WHY = "which is no data";
+    private static final String WHY = "which is not data";
 
     private static final String[] BEGINNINGS = {
         "java/util/concurrent/locks/", "java/lang/invoke/", "java/lang/ref/", "java/net/http/"

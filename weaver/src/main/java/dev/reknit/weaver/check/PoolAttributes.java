@@ -51,17 +51,17 @@ final class PoolAttributes {
     private void warnOfIdle(AnnotationValues redundant) {
         String strategy = redundant.constant("strategy");
         if (!strategy.equals("VOTE")) {
-            warn(redundant, "agree", "acts only with strategy = VOTE; write that, or take it out");
-            warn(redundant, "tolerance", "acts only with strategy = VOTE; write that, or take it out");
+            warn(redundant, "agree", "applies only with strategy = VOTE; write that, or remove it");
+            warn(redundant, "tolerance", "applies only with strategy = VOTE; write that, or remove it");
             if (!strategy.equals("FASTEST")) {
                 warn(
                         redundant,
                         "delay",
-                        "acts only with strategy = FASTEST or VOTE; write one of these, or take it out");
+                        "applies only with strategy = FASTEST or VOTE; write one of these, or remove it");
             }
         }
         if (!strategy.equals("FAILOVER")) {
-            warn(redundant, "failBack", "acts only with strategy = FAILOVER; remove it");
+            warn(redundant, "failBack", "applies only with strategy = FAILOVER; remove it");
         }
         if (strategy.equals("VOTE")) {
             for (String each : List.of("maxAttempts", "budget", "rethrow")) {
@@ -72,8 +72,8 @@ final class PoolAttributes {
             warn(
                     redundant,
                     "outlierInterval",
-                    "acts only with outlierFactor; set that, usually to 1.9, or take it out");
-            warn(redundant, "outlierCalls", "acts only with outlierFactor; set that, usually to 1.9, or take it out");
+                    "applies only with outlierFactor; set that, usually to 1.9, or remove it");
+            warn(redundant, "outlierCalls", "applies only with outlierFactor; set that, usually to 1.9, or remove it");
         }
     }
 
@@ -97,7 +97,7 @@ final class PoolAttributes {
                 .filter(each -> each.parameters().length == parameters && isResult.test(each.result()))
                 .toList();
         if (fitting.isEmpty() && !named.isEmpty()) {
-            problems.error(at, attribute, name, allowed, "does not fit: found " + Display.signatures(named));
+            problems.error(at, attribute, name, allowed, "has the wrong signature: found " + Display.signatures(named));
         } else if (fitting.isEmpty() && at.hierarchy().isComplete()) {
             problems.error(at, attribute, name, allowed, at.hierarchy().unknownMethod(name, at.member()));
         } else if (isStatic && fitting.stream().noneMatch(MethodModel::isStatic)) {

@@ -42,7 +42,7 @@ final class ProbeMethod {
             }
         }
         if (probes > 1) {
-            problems.error(at, type.getClassName() + " has " + probes + " methods with @Probe; take all but one off");
+            problems.error(at, type.getClassName() + " has " + probes + " methods with @Probe; remove all but one");
         }
     }
 
@@ -67,9 +67,8 @@ final class ProbeMethod {
         if (method.parameters().length > 0 || !RESULTS.contains(method.result().getDescriptor())) {
             problems.error(
                     at,
-                    "@Probe" + place
-                            + ": the method cannot be asked; give it no parameters, and the result boolean, void, InetSocketAddress or"
-                            + " URI");
+                    "@Probe" + place + ": the method cannot be used as a probe; give it no parameters, and the result"
+                            + " boolean, void, InetSocketAddress or URI");
         }
     }
 }

@@ -70,7 +70,9 @@ public final class ReadOnceTypes {
                 problems.warning(
                         at,
                         "argument " + (i + 1)
-                                + " is subscribed to anew by each attempt: if it is hot, or the body of a request, a later one misses elements; take a collection, or a Supplier that makes it");
+                                + " is subscribed to again by each attempt: if it is hot, or the body of a"
+                                + " request, a later one misses elements; take a collection, or a Supplier that"
+                                + " creates it");
             }
             String part = in(parameters.get(i), types);
             if (part != null) {

@@ -58,7 +58,7 @@ final class RecoveryBlock {
                     ATTRIBUTE,
                     names,
                     "names of methods with the parameters and the result of " + method.display(),
-                    "names nothing; name at least one method that does the same in another way");
+                    "names nothing; name at least one alternative implementation");
         }
         List<MethodModel> run = new ArrayList<>(List.of(method));
         Set<String> seen = new HashSet<>();
@@ -66,16 +66,14 @@ final class RecoveryBlock {
             if (seen.add(each)) {
                 checkAlternate(each, run);
             } else {
-                problems.error(at, ATTRIBUTE, each, null, "is named twice, but tried once at most; take one out");
+                problems.error(at, ATTRIBUTE, each, null, "is named twice, but tried once at most; remove one");
             }
         }
         new FailureLists(at, problems, "failOn", "skipOn").checkOccurrence(run);
         ResultTest.check(at, problems, "accept");
         Transactions.warnOfOneForAll(at, problems);
         ReadOnceTypes.warn(
-                at,
-                problems,
-                "no alternate is tried after an attempt that has read it, unless it can be put back to its beginning");
+                at, problems, "no alternate is tried after an attempt that has read it, unless it can be rewound");
     }
 
     private void checkAttributes() {
@@ -108,7 +106,8 @@ final class RecoveryBlock {
             run.add(alternate);
             checkAlternate(alternate);
         } else if (!named.isEmpty()) {
-            problems.error(at, ATTRIBUTE, name, allowed(name), "does not fit: found " + Display.signatures(named));
+            problems.error(
+                    at, ATTRIBUTE, name, allowed(name), "has the wrong signature: found " + Display.signatures(named));
         } else if (hierarchy.isComplete()) {
             problems.error(at, ATTRIBUTE, name, allowed(name), hierarchy.unknownMethod(name, method.name()));
         }

@@ -20,7 +20,7 @@ final class RedundantCheck implements Check {
                         each,
                         subject.annotation().value(each),
                         null,
-                        "is for classes; annotate the class, or take it out");
+                        "is for classes; annotate the class, or remove it");
             }
         }
         if (subject.field() != null) {

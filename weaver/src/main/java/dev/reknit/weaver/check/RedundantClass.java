@@ -49,22 +49,24 @@ final class RedundantClass {
         if ((type.access() & (Opcodes.ACC_ABSTRACT | Opcodes.ACC_INTERFACE)) != 0) {
             problems.error(
                     at,
-                    "is on a type that has no objects of its own; annotate the class that is constructed, or a field of this type");
+                    "is on a type that cannot be instantiated; annotate the class that is constructed,"
+                            + " or a field of this type");
         } else if (!"java/lang/Object".equals(type.superName())) {
             problems.error(
                     at,
-                    "holds for a class that extends " + Display.dotted(String.valueOf(type.superName()))
-                            + ", whose code would run on the front, which has no state; keep an object of that class in a field instead");
+                    "applies to a class that extends " + Display.dotted(String.valueOf(type.superName()))
+                            + ", whose code would run on the proxy, which has no state; keep an object of that"
+                            + " class in a field instead");
         } else if (type.annotation(Marks.REDUNDANT).isEmpty()) {
             problems.error(at, "is carried by another annotation; put it on the class itself");
         } else if (!DurableCheck.isDurable(at)) {
             problems.error(
                     at,
-                    "is on a class that is not @Checkpointed as a whole, so a replica could not get the state of another; annotate it with that, too");
+                    "is on a class that is not @Checkpointed at class level, so a replica could not get"
+                            + " the state of another; annotate it with that, too");
         } else if (type.annotation(ReplicatedCheck.ANNOTATION).isPresent()) {
             problems.error(
-                    at,
-                    "is on a class that is @Replicated, and has a replica on each machine; take one of the two off");
+                    at, "is on a class that is @Replicated, and has a replica on each machine; remove one of the two");
         } else {
             checkAttributes();
             type.fields().forEach(this::check);
@@ -80,7 +82,7 @@ final class RedundantClass {
                         each,
                         said.value(each),
                         null,
-                        "is not for classes, whose replicas are alike and run on the caller's thread; take it out");
+                        "is not for classes, whose replicas are alike and run on the caller's thread; remove it");
             }
         }
         boolean votes = said.constant("strategy").equals("VOTE");
@@ -94,7 +96,7 @@ final class RedundantClass {
         }
         if (votes && !said.constant("standby").equals("HOT")) {
             problems.error(
-                    at, "standby", said.value("standby"), "HOT", "makes no calls, so there is nothing to vote on");
+                    at, "standby", said.value("standby"), "HOT", "executes no calls, so there is nothing to vote on");
         }
         int least = votes ? 3 : 2;
         if (said.number("replicas") < least || said.number("replicas") > MOST_REPLICAS) {
@@ -109,7 +111,7 @@ final class RedundantClass {
         }
         Subject place = new Subject(at.type(), null, field, said, at.index());
         if ((field.access() & Opcodes.ACC_PRIVATE) == 0) {
-            problems.error(place, "can be used from outside, but new returns a front without state; make it private");
+            problems.error(place, "can be used from outside, but new returns a proxy without state; make it private");
         } else if (field.descriptor().equals(OUTBOX)) {
             problems.error(
                     place,
@@ -126,7 +128,8 @@ final class RedundantClass {
         if (method.has(Opcodes.ACC_NATIVE) && !method.has(Opcodes.ACC_PRIVATE)) {
             problems.error(
                     place,
-                    "is native, and would run on the front, which has no state; make it private, and call it from another method");
+                    "is native, and would run on the proxy, which has no state; make it private, and"
+                            + " call it from another method");
         }
         checkInjected(place, method.annotations());
     }

@@ -40,9 +40,9 @@ final class RedundantField {
         ProbeMethod.check(at, problems, field);
         DeferredWork.warnOfPool(at, problems, Type.getType(field.descriptor()));
         if (from.isEmpty()) {
-            error("names nothing; name the field or method without parameters that gives the instances");
+            error("names nothing; name the field or method without parameters that supplies the instances");
         } else if (from.equals(field.name())) {
-            error("is the annotated field itself; name what gives the instances");
+            error("is the annotated field itself; name the member that supplies the instances");
         } else {
             checkSource();
         }
@@ -56,7 +56,7 @@ final class RedundantField {
                     "the field is a " + type.getClassName() + "; declare it as an interface that the instances share");
         }
         if (field.isFinal()) {
-            problems.error(at, "the field is final, but Reknit fills it; take final off");
+            problems.error(at, "the field is final, but Reknit fills it; remove final");
         }
         // Of a woven class, the assignment is Reknit's own.
         List<MethodModel> assigning =
@@ -65,8 +65,7 @@ final class RedundantField {
             if (each.writes().stream()
                     .anyMatch(write -> write.field().equals(field.name()) && write.isStatic() == field.isStatic())) {
                 problems.error(
-                        at,
-                        "the field is assigned in " + place(each) + ", but Reknit fills it; take the assignment out");
+                        at, "the field is assigned in " + place(each) + ", but Reknit fills it; remove the assignment");
             }
         }
     }

@@ -62,8 +62,8 @@ public final class ReplayCheck {
             problems.warning(
                     WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
                     subject,
-                    "reaches " + each
-                            + ", and does so again when the call is run again after a crash; let the caller do that, or use an Outbox");
+                    "reaches " + each + ", and does so again when the call is replayed after a crash; let the caller do"
+                            + " that, or use an Outbox");
         }
         Set<String> fields = new TreeSet<>();
         Surroundings.forEachField(subject, field -> {
@@ -79,9 +79,10 @@ public final class ReplayCheck {
             problems.warning(
                     WeaveCode.REPLAY_USES_UNSAVED_FIELD,
                     subject,
-                    "uses what is not saved (" + String.join(", ", fields)
-                            + "), and does so again when the call is run again after a crash, before"
-                            + " the object's @AfterRecovery; let the caller do that, or use @Atomic in place of @Journaled, which saves values and never runs again");
+                    "uses fields that are not saved (" + String.join(", ", fields)
+                            + "), and does so again when the call is replayed after a crash, before the object's"
+                            + " @AfterRecovery; let the caller do that, or use @Atomic in place of @Journaled,"
+                            + " which saves values and is never replayed");
         }
     }
 
@@ -112,9 +113,8 @@ public final class ReplayCheck {
             if (each.startsWith("ThreadLocalRandom")) {
                 problems.error(
                         subject,
-                        "asks " + each
-                                + ", which gives other numbers when the call is run again; use new Random(), which"
-                                + " does not");
+                        "uses " + each + ", which returns other numbers when the call is replayed; use new Random(),"
+                                + " which is recorded");
             } else {
                 warnOfSource(subject, each, problems);
             }
@@ -125,8 +125,7 @@ public final class ReplayCheck {
         problems.warning(
                 WeaveCode.REPLAY_INPUT_UNRECORDED,
                 subject,
-                "asks " + source
-                        + ", which gives something else when the call is run again; let the caller ask, and pass"
-                        + " what it got");
+                "uses " + source + ", which returns a different value when the call is replayed; read the value in the"
+                        + " caller, and pass it as an argument");
     }
 }

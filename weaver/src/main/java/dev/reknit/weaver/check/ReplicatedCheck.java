@@ -28,8 +28,8 @@ final class ReplicatedCheck implements Check {
         if (!DurableCheck.isDurable(subject)) {
             problems.error(
                     subject,
-                    "is on a class that is not @Checkpointed as a whole, so its objects are in no store; annotate it with"
-                            + " that, too");
+                    "is on a class that is not @Checkpointed at class level, so its objects are in no"
+                            + " store; annotate it with that, too");
             return;
         }
         for (FieldModel each : type.fields()) {
@@ -37,7 +37,8 @@ final class ReplicatedCheck implements Check {
                 problems.warning(
                         subject,
                         "has the Outbox " + each.name()
-                                + ", so its objects are refused on more than one machine; let the caller send the messages");
+                                + ", so its objects are rejected on more than one machine; let the caller send the"
+                                + " messages");
             }
         }
         for (MethodModel each : type.methods()) {
@@ -61,22 +62,22 @@ final class ReplicatedCheck implements Check {
         if (method.has(Opcodes.ACC_SYNCHRONIZED)) {
             problems.error(
                     subject,
-                    "is synchronized, and would wait for other machines with the monitor that the call needs here; take synchronized"
-                            + " off, since journaled calls exclude each other anyway");
+                    "is synchronized, and would wait for other machines with the monitor that the call"
+                            + " needs here; remove synchronized, since journaled calls exclude each other anyway");
         }
         Outside.places(subject)
                 .forEach(each -> problems.error(
                         subject,
                         "reaches " + each
-                                + " when it runs, which it does on every machine, and again after a crash; let the caller do"
-                                + " that, and pass what it got"));
+                                + " when it runs, which it does on every machine, and again after a crash; let the"
+                                + " caller do that, and pass the result"));
         Surroundings.forEachField(subject, field -> {
             if (isService(field)) {
                 problems.error(
                         subject,
                         "uses " + field.name()
-                                + ", which is no part of the state, so that every machine would ask its own; let the"
-                                + " caller use it, before or after the call");
+                                + ", which is not part of the state, so that every machine would use its own; let"
+                                + " the caller use it, before or after the call");
             }
         });
     }
@@ -91,8 +92,8 @@ final class ReplicatedCheck implements Check {
             problems.error(
                     subject,
                     "writes " + String.join(", ", written)
-                            + ", and is not @Journaled, so that other machines would not learn of it and each call is taken back;"
-                            + " annotate it with that");
+                            + ", and is not @Journaled, so that the change cannot be replicated and each call is"
+                            + " rolled back; annotate it with that");
             return;
         }
         for (Effect each : method.effects()) {
@@ -105,8 +106,8 @@ final class ReplicatedCheck implements Check {
                 problems.error(
                         subject,
                         "calls " + called.display()
-                                + ", which is @Journaled, and itself keeps all calls out until it ends; annotate"
-                                + " it with that, too, so that both are one call");
+                                + ", which is @Journaled, while it holds the object's lock; annotate it with that,"
+                                + " too, so that both are one call");
                 return;
             }
         }

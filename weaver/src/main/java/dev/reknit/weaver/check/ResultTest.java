@@ -31,7 +31,7 @@ final class ResultTest {
     private void check() {
         MethodModel method = at.guarded();
         if (method.result().equals(Type.VOID_TYPE)) {
-            error(null, method.display() + " returns nothing that could be tested; take " + attribute + " out");
+            error(null, method.display() + " returns nothing that could be tested; remove " + attribute);
             return;
         }
         Hierarchy hierarchy = at.hierarchy();
@@ -44,7 +44,7 @@ final class ResultTest {
         } else if (tests.size() > 1) {
             error(allowed(), "is ambiguous: " + Display.signatures(tests) + "; rename all but one");
         } else if (!named.isEmpty()) {
-            error(allowed(), "does not fit: found " + Display.signatures(named));
+            error(allowed(), "has the wrong signature: found " + Display.signatures(named));
         } else if (hierarchy.isComplete()) {
             error(allowed(), hierarchy.unknownMethod(name, method.name()));
         }

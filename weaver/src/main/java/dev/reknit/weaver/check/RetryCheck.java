@@ -34,10 +34,7 @@ final class RetryCheck implements Check {
             warnOfNoEffect(subject.declaration(), problems);
             warnOfWrites(subject, problems);
             Transactions.warnOfOneForAll(subject, problems);
-            ReadOnceTypes.warn(
-                    subject,
-                    problems,
-                    "an attempt that has read it is the last, unless it can be put back to its beginning");
+            ReadOnceTypes.warn(subject, problems, "an attempt that has read it is the last, unless it can be rewound");
         }
     }
 
@@ -65,7 +62,7 @@ final class RetryCheck implements Check {
                     "maxRetries",
                     0,
                     "means that no retry is made, so these have no effect: " + String.join(", ", others)
-                            + "; raise it, or take @Retry off");
+                            + "; raise it, or remove @Retry");
         }
     }
 
@@ -77,14 +74,14 @@ final class RetryCheck implements Check {
                     subject,
                     "factor",
                     retry.value("factor"),
-                    "has no effect with backoff = " + backoff + "; write backoff = EXPONENTIAL, or take it out");
+                    "has no effect with backoff = " + backoff + "; write backoff = EXPONENTIAL, or remove it");
         }
         if (retry.isWritten("maxDelay") && backoff.equals("FIXED")) {
             problems.warning(
                     subject,
                     "maxDelay",
                     retry.value("maxDelay"),
-                    "has no effect with backoff = FIXED, where the wait does not grow; take it out");
+                    "has no effect with backoff = FIXED, where the wait does not grow; remove it");
         }
         if (!backoff.equals("FIXED") && retry.number("delay") == 0) {
             problems.warning(
@@ -108,8 +105,7 @@ final class RetryCheck implements Check {
         if (!written.isEmpty()) {
             problems.warning(
                     subject,
-                    "writes " + String.join(", ", written)
-                            + ", and a retry finds what the failed attempt left there; "
+                    "writes " + String.join(", ", written) + ", and a retry sees the writes of the failed attempt; "
                             + (method.isAsynchronous()
                                     ? "write when the stage has succeeded, or mark what is not state @Ephemeral"
                                     : "add @Checkpointed, or mark what is not state @Ephemeral"));

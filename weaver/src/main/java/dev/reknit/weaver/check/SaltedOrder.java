@@ -39,9 +39,9 @@ final class SaltedOrder {
             problems.warning(
                     WeaveCode.REPLAY_ORDER_UNSTABLE,
                     subject,
-                    "goes through " + String.join(", ", order.found)
-                            + ": a Set.of or Map.of has another order in each process, so the call is saved as values, and replicas may differ; use a"
-                            + " List.of, LinkedHashSet or TreeMap");
+                    "iterates over " + String.join(", ", order.found)
+                            + ": a Set.of or Map.of has another order in each process, so the call is saved as"
+                            + " values, and replicas may differ; use a List.of, LinkedHashSet or TreeMap");
         }
     }
 

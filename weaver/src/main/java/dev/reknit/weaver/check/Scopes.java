@@ -18,8 +18,8 @@ final class Scopes {
                     subject.declaration(),
                     "name",
                     name,
-                    "a name without blanks around it, or empty for none",
-                    "begins or ends with a blank, so it is easily taken for another");
+                    "a name without surrounding whitespace, or empty for none",
+                    "begins or ends with whitespace, so it is easily mistaken for another");
         }
         checkScope(subject, problems);
         if (subject.annotation().constant("scope").equals("CLASS") && !name.isEmpty()) {
@@ -28,7 +28,7 @@ final class Scopes {
                     "scope",
                     subject.annotation().value("scope"),
                     "has no effect with name = \"" + name
-                            + "\", which is shared by all that bear it; take one of the two out");
+                            + "\", which is shared by all methods with that name; remove one of the two");
         }
     }
 

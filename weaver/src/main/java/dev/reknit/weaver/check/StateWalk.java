@@ -251,7 +251,9 @@ final class StateWalk {
             ahead.add(step.as(above.bind(variables)));
         }
         if (saved && extendsMore(type)) {
-            refuse(step, "which extends " + Display.dotted(String.valueOf(type.superName())) + " with what that holds");
+            refuse(
+                    step,
+                    "which extends " + Display.dotted(String.valueOf(type.superName())) + " and inherits its state");
         }
         (step.above() ? inherited : declared).add(use.name());
         for (FieldModel field : type.fields()) {

@@ -71,8 +71,9 @@ final class StaticInputs {
                             WeaveCode.REPLAY_INPUT_UNRECORDED,
                             at,
                             "uses the static field " + Surroundings.simpleName(each.owner()) + "." + each.name()
-                                    + ", which is no part of the object and may hold something else when the call is run again; make it a field of"
-                                    + " the object, or let the caller pass what it needs");
+                                    + ", which is not part of the object and may hold something else when the call"
+                                    + " is replayed; make it a field of the object, or pass the value as an"
+                                    + " argument");
                 } else if (OF_PROPERTIES.contains(each.owner() + "." + each.name())) {
                     warnOfProperty(at, owner, problems);
                 } else if (isLibrary.test(each.owner())) {
@@ -104,15 +105,17 @@ final class StaticInputs {
                 WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
                 "reads a system property in " + Surroundings.simpleName(reader)
-                        + ", which may be another when the call is run again; let the caller read it, and pass what it got");
+                        + ", which may differ when the call is replayed; let the caller read it, and pass the"
+                        + " result");
     }
 
     private static void warnOfThreads(Subject at, Set<String> threads, String input, Problems problems) {
         problems.warning(
                 WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
-                "asks for " + input + ", and hands work to other threads by " + String.join(", ", threads)
-                        + ". What those get is not recorded, and is something else when the call is run again; ask in this thread");
+                "reads " + input + ", and hands work to other threads by " + String.join(", ", threads)
+                        + ". Their inputs are not recorded, and differ when the call is replayed; read the value"
+                        + " in this thread");
     }
 
     private static void warnOfLibrary(Subject at, Use use, String input, Problems problems) {
@@ -121,9 +124,9 @@ final class StaticInputs {
         problems.warning(
                 WeaveCode.REPLAY_INPUT_UNRECORDED,
                 at,
-                "uses " + used + (use.isField() ? "" : "(…)") + ", which may ask for " + input
-                        + ". Libraries are not recorded, so it may give something else when the call is run again; let the caller ask,"
-                        + " and pass what it got");
+                "uses " + used + (use.isField() ? "" : "(…)") + ", which may read " + input
+                        + ". Libraries are not recorded, so it may return a different value when the call is"
+                        + " replayed; read the value in the caller, and pass it as an argument");
     }
 
     private static boolean isChangingStatic(Subject at, Use use) {

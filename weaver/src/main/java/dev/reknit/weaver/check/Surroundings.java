@@ -123,8 +123,8 @@ final class Surroundings {
         if (use.name().equals("<init>")) {
             found.put(
                     "constructs a " + name
-                            + ", another durable object, which may be there already, or deleted, when the call is run again; let the caller construct"
-                            + " it, or use an @Atomic method",
+                            + ", another durable object, which may already exist, or be deleted, when the call is"
+                            + " replayed; let the caller construct it, or use an @Atomic method",
                     WeaveCode.REPLAY_USES_OTHER_OBJECT);
         } else if (!use.isField()
                 || owner.field(use.name())
@@ -132,8 +132,9 @@ final class Surroundings {
                         .isPresent()) {
             found.put(
                     (use.isField() ? "uses " : "calls ") + name + "." + use.name() + (use.isField() ? "" : "(…)")
-                            + ", of another durable object, which may answer otherwise, or change twice, when the call is run again; let the caller ask, and"
-                            + " pass what it got, or change both in an @Atomic method",
+                            + ", of another durable object, which may return a different value, or change twice,"
+                            + " when the call is replayed; read the value in the caller, and pass it as an"
+                            + " argument, or change both in an @Atomic method",
                     WeaveCode.REPLAY_USES_OTHER_OBJECT);
         }
     }

@@ -44,7 +44,7 @@ final class TimeoutCheck implements Check {
                     "value",
                     0,
                     "means that there is no limit, so these have no effect: " + String.join(", ", others)
-                            + "; set a limit, or take @Timeout off");
+                            + "; set a limit, or remove @Timeout");
         }
     }
 
@@ -57,7 +57,7 @@ final class TimeoutCheck implements Check {
                         subject,
                         "mode",
                         found,
-                        "has no effect on a method that returns a stage, whose caller never waits; take it out");
+                        "has no effect on a method that returns a stage, whose caller never waits; remove it");
             }
             return;
         }
@@ -67,9 +67,9 @@ final class TimeoutCheck implements Check {
                     "mode",
                     found,
                     null,
-                    "cannot go with " + subject.checkpointing()
-                            + ": the abandoned attempt would go on changing the state that is being"
-                            + " restored; use INTERRUPT");
+                    "cannot be combined with " + subject.checkpointing()
+                            + ": the abandoned attempt would keep changing the state that is being restored; use"
+                            + " INTERRUPT");
         }
         if (method.has(Opcodes.ACC_SYNCHRONIZED)) {
             problems.error(
@@ -77,17 +77,17 @@ final class TimeoutCheck implements Check {
                     "mode",
                     found,
                     null,
-                    "cannot go with synchronized: the attempt runs on another thread, which waits for ever for a"
-                            + " monitor that the caller holds, and keeps it when abandoned; lock what must be exclusive"
-                            + " inside the method, or use INTERRUPT");
+                    "cannot be combined with synchronized: the attempt runs on another thread, which"
+                            + " waits forever for a monitor that the caller holds, and keeps it when abandoned;"
+                            + " lock what must be exclusive inside the method, or use INTERRUPT");
         }
         Transactions.aroundAllAttempts(subject)
                 .ifPresent(transactional -> problems.warning(
                         subject,
                         "mode",
                         found,
-                        "has the attempt run on another thread, where the transaction of " + transactional
-                                + " is not: what it writes stays when the call fails; use INTERRUPT, or begin the"
-                                + " transaction inside the method"));
+                        "runs the attempt on another thread, outside the transaction of " + transactional
+                                + ": its writes are not rolled back when the call fails; use INTERRUPT, or begin"
+                                + " the transaction inside the method"));
     }
 }

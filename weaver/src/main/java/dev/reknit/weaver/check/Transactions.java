@@ -74,10 +74,10 @@ final class Transactions {
                 .ifPresent(transactional -> problems.warning(
                         subject,
                         "makes all attempts in one transaction, that of " + transactional
-                                + ", which a failure may have marked for rollback, so that no later attempt can commit;"
-                                + " give each its own: take " + transactional
-                                + " off and call a transactional method of another bean, or begin the transaction inside the"
-                                + " method"));
+                                + ", which a failure may have marked for rollback, so that no later attempt can"
+                                + " commit; give each its own: remove " + transactional
+                                + " and call a transactional method of another bean, or begin the transaction"
+                                + " inside the method"));
     }
 
     private Optional<AnnotationModel> find(List<AnnotationModel> annotations) {

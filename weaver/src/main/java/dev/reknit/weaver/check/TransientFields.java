@@ -39,9 +39,10 @@ final class TransientFields {
                         WeaveCode.STATE_TRANSIENT_UNSET,
                         durable,
                         "may refer to a " + each.binaryName()
-                                + ", which comes back without its constructor, and so without "
+                                + ", which is recovered without its constructor, and so without "
                                 + String.join(", ", unset)
-                                + "; set transient fields in a method with @AfterRecovery, or make them @Ephemeral if null or 0 will do");
+                                + "; set transient fields in a method with @AfterRecovery, or make them @Ephemeral"
+                                + " if null or 0 will do");
             }
         }
     }

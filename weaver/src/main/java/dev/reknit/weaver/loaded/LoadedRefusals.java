@@ -38,7 +38,7 @@ public final class LoadedRefusals {
             }
         }
         for (ClassPlan.FieldPlan each : plan.fields()) {
-            String reason = "objects that exist have this field filled already";
+            String reason = "existing objects have already initialized this field";
             problems.add(refusal(plan, each.field().name(), "Redundant", reason));
         }
         List<ClassPlan.RefusedMethod> refused = inUse ? List.of() : plan.refused();
@@ -50,17 +50,16 @@ public final class LoadedRefusals {
             return Optional.of("a class file older than Java 7 cannot refer to the runtime without a new field");
         }
         if (method.isAtomic()) {
-            return Optional.of("it would not be told what was changed, and could not keep or take back all of it");
+            return Optional.of("its changes would not be tracked, so they could not be committed or rolled back");
         }
         if (method.deferred() || (method.method().isAsynchronous() && method.hasAttempts())) {
-            return Optional.of("its attempts begin on other threads, which takes a method of their own");
+            return Optional.of("its attempts begin on other threads, which requires an additional method");
         }
         if (method.leavesThread()) {
-            return Optional.of("its attempts run on another thread, which takes a method of their own");
+            return Optional.of("its attempts run on another thread, which requires an additional method");
         }
         if (method.isExclusive()) {
-            return Optional.of(
-                    "whether an attempt is made at all is decided around it, which takes a method of its own");
+            return Optional.of("the policy may skip the call, which requires an additional method");
         }
         if (method.method().has(Opcodes.ACC_SYNCHRONIZED) && method.hasAttempts()) {
             return Optional.of("its monitor would be held while waiting for the next attempt");

@@ -67,8 +67,8 @@ final class BoundRules implements Rules {
             return method -> added.getOrDefault(method.name() + method.descriptor(), List.of());
         } catch (RuntimeException | Error failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            return new Failed("rules are not applied, for AspectJ cannot read the class file: " + cause
-                    + "; annotate what they were to select, or exclude the class");
+            return new Failed("rules are not applied, because AspectJ cannot read the class file: " + cause
+                    + "; annotate the methods instead, or exclude the class");
         }
     }
 

@@ -69,8 +69,9 @@ public record Expression(String text, Map<String, Expression> named) {
                 || part instanceof ArgsPointcut) {
             return part;
         }
-        throw new RuleException("\"" + part + "\" is not supported, for it asks what is known only while the program"
-                + " runs, or is not about methods" + ALLOWED);
+        throw new RuleException("\"" + part
+                + "\" is not supported, because it depends on run-time information, or does not select methods"
+                + ALLOWED);
     }
 
     private Pointcut named(ReferencePointcut reference) {
@@ -95,7 +96,7 @@ public record Expression(String text, Map<String, Expression> named) {
             return name + "a method is guarded where it runs, whoever calls it; write execution(…)";
         }
         if (kind == Shadow.ConstructorExecution) {
-            return name + "a constructor cannot be made again; guard a method that calls it";
+            return name + "a constructor cannot be retried; guard a method that calls it";
         }
         return name + "Reknit guards methods" + ALLOWED;
     }

@@ -40,7 +40,7 @@ final class PolicyText {
     /** Reads some policies; one or more. */
     static List<AnnotationModel> parse(String text) {
         if (text.isEmpty()) {
-            throw new RuleException("there is no policy behind =>; allowed: " + names());
+            throw new RuleException("there is no policy after =>; allowed: " + names());
         }
         Matcher comma = NUMBER_WITH_COMMA.matcher(QUOTED.matcher(text).replaceAll("\"\""));
         if (comma.find()) {

@@ -71,7 +71,7 @@ public final class RuleBook {
                         each.place(),
                         Problem.Severity.WARNING,
                         "\"" + each.pointcut()
-                                + "\" selects no method; look for a misspelled name, or take the rule out"))
+                                + "\" selects no method; look for a misspelled name, or remove the rule"))
                 .toList();
     }
 

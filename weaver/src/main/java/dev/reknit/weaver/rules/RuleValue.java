@@ -47,13 +47,13 @@ final class RuleValue {
 
     private static Object text(String attribute, String word) {
         if (word.length() < 2 || word.charAt(0) != '"') {
-            throw wrong(attribute, word, "a text in double quotes");
+            throw wrong(attribute, word, "a string in double quotes");
         }
         String inner = word.substring(1, word.length() - 1);
         try {
             return inner.translateEscapes();
         } catch (IllegalArgumentException escape) {
-            throw wrong(attribute, word, "a text with the escapes of Java");
+            throw wrong(attribute, word, "a string with the escapes of Java");
         }
     }
 
@@ -89,6 +89,6 @@ final class RuleValue {
     }
 
     private static RuleException wrong(String attribute, String word, String allowed) {
-        return new RuleException(attribute + " = " + word + ": is not a value of it; allowed: " + allowed);
+        return new RuleException(attribute + " = " + word + ": is not a valid value; allowed: " + allowed);
     }
 }

@@ -47,9 +47,10 @@ record ConfiguredKey(Setting setting, Key key) {
                     type,
                     key.method().isEmpty()
                             ? "there is no @" + key.policy()
-                                    + " on the class; name the method in the key, as those of methods are set one by one"
+                                    + " on the class; name the method in the key, since method annotations are"
+                                    + " configured individually"
                             : "there is no @" + key.policy() + " on " + key.method()
-                                    + "; annotate it, or take the key out"));
+                                    + "; annotate it, or remove the key"));
         }
     }
 

@@ -58,7 +58,7 @@ public final class Durability {
     static ClassPlan.RefusedMethod refused(ClassModel type, MethodModel method, String why) {
         return new ClassPlan.RefusedMethod(
                 method,
-                type.binaryName() + "." + method.display()
-                        + " was not called, since what it changes would not be saved: " + why);
+                type.binaryName() + "." + method.display() + " was not called, since its changes would not be saved: "
+                        + why);
     }
 }

@@ -65,13 +65,13 @@ final class Multiplied {
                 long all = Math.min(ENDLESS, within * attempts(retry));
                 problems.warning(
                         new Subject(type, each.method(), null, retry.values(), index),
-                        "calls " + multiplied.called(each) + ", which makes attempts of its own: up to "
+                        "calls " + multiplied.called(each) + ", which also retries: up to "
                                 + (all == ENDLESS
                                                 || multiplied.reachable(each).stream()
                                                         .anyMatch(multiplied::recurses)
                                         ? "endlessly many"
                                         : all)
-                                + " for one call; take @Retry off one of them, or put one on the class for both");
+                                + " for one call; remove @Retry from one of them, or put one on the class for both");
             }
         }
         return problems.all();

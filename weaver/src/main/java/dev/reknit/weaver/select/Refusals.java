@@ -24,8 +24,8 @@ final class Refusals {
     /** Why a method cannot be woven; empty if it can. */
     static Optional<String> reason(ClassModel type, MethodModel method, ClassIndex index) {
         if (type.version() < Opcodes.V1_5) {
-            return Optional.of(
-                    "a class file older than Java 5 has no annotations, and policies are read from them; compile it anew, or guard a method that calls it");
+            return Optional.of("a class file older than Java 5 has no annotations, and policies are read from them;"
+                    + " compile it again, or guard a method that calls it");
         }
         if (method.has(Opcodes.ACC_ABSTRACT)) {
             return Optional.of("an abstract method has no body to guard; annotate the methods that implement it");
@@ -34,11 +34,13 @@ final class Refusals {
             return Optional.of("a native method has no body to guard; annotate a method that calls it");
         }
         if (method.annotation(CALLER_SENSITIVE).isPresent()) {
-            return Optional.of("it asks which class calls it, and would find its own; guard the method that calls it");
+            return Optional.of(
+                    "it is caller-sensitive, and would see its own class as the caller; guard the method that"
+                            + " calls it");
         }
         if (method.descriptor().contains(CONTINUATION) || isPieceOfSuspend(type, method)) {
-            return Optional.of("a suspend function runs in pieces and cannot be made again as one call;"
-                    + " annotate a function that does not suspend");
+            return Optional.of("a suspend function runs in several steps and cannot be retried as one call; annotate a"
+                    + " function that does not suspend");
         }
         String taken = type.isWoven() ? null : ownName(type);
         if (taken != null) {

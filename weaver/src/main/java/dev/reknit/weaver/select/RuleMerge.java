@@ -85,8 +85,8 @@ final class RuleMerge {
                         subject(said),
                         attribute,
                         each.getValue(),
-                        rule.place() + ": not applied, for " + earlier(attribute)
-                                + " gives what it belongs to in another unit; give both in one place");
+                        rule.place() + ": not applied, because " + earlier(attribute)
+                                + " sets the related value in another unit; set both in one place");
             } else if (existsFor(each.getValue(), attribute, said, rule)) {
                 values.put(attribute, each.getValue());
                 origins.put(attribute, rule.place());
@@ -105,8 +105,9 @@ final class RuleMerge {
                     subject(said),
                     attribute,
                     value,
-                    rule.place() + ": contradicts " + winner + ", which comes first and wins; take the method out of"
-                            + " one of the two with && !");
+                    rule.place() + ": contradicts " + winner
+                            + ", which comes first and takes precedence; exclude the method from one of the two"
+                            + " with && !");
         }
     }
 

@@ -39,9 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class Selection {
     private static final int GENERATED = Opcodes.ACC_SYNTHETIC;
     private static final String MADE =
-            "not applied: the name of the class, or its flag synthetic, says that a container"
-                    + " or a compiler made it, and calls are guarded in the class that it extends; if you wrote it,"
-                    + " give it a name without $$";
+            "not applied: the name or the synthetic flag of the class marks it as generated, and calls"
+                    + " are guarded in the class that it extends; if you wrote it, give it a name without $$";
 
     private final ClassModel type;
     private final ClassIndex index;
@@ -134,8 +133,8 @@ public final class Selection {
                     WeaveCode.WRITE_INHERITED,
                     subject,
                     "inherits " + String.join(", ", unnoticed)
-                            + ", of which no call is checkpointed, so that nobody notices what it changes; annotate the class"
-                            + " that it comes from, or override it");
+                            + ", whose calls are not checkpointed, so that its changes go undetected; annotate the"
+                            + " class that it comes from, or override it");
         }
         if (!found.hasErrors()) {
             journal = JournalChoice.of(subject, journaledMethods(), found);
@@ -256,7 +255,8 @@ public final class Selection {
                         WeaveCode.ANNOTATION_NOT_APPLIED,
                         new Subject(type, method, null, above.values(), index),
                         "not applied: it is on " + above.inheritedFrom()
-                                + ", which this overrides, so it does not hold for what is changed here; annotate this method, too");
+                                + ", which this overrides, so it does not cover the changes made here; annotate"
+                                + " this method, too");
                 problems.addAll(found.all());
             }
         }
@@ -274,8 +274,8 @@ public final class Selection {
             found.warning(
                     WeaveCode.METHOD_CALLER_SENSITIVE,
                     new Subject(type, method, null, first.values(), index),
-                    "finds its own class when it asks for its caller by " + each
-                            + "; ask in a method without policies, and pass on what it finds");
+                    "finds its own class when it looks up its caller by " + each
+                            + "; look it up in a method without policies, and pass the result");
         }
         problems.addAll(found.all());
     }

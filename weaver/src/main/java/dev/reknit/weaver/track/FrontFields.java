@@ -88,6 +88,6 @@ public final class FrontFields extends ClassVisitor {
                 null,
                 null,
                 "is used from outside of its object, in " + visited.simpleName() + "." + method
-                        + ", but new returns a front without state; call a method instead, which may be private"));
+                        + ", but new returns a proxy without state; call a method instead, which may be private"));
     }
 }

@@ -146,9 +146,9 @@ final class Helpers {
     }
 
     private static Problem warning(ClassModel durable, Use method, Use source, String why) {
-        String message = "a journaled method leads to " + display(method) + ", which asks " + display(source)
-                + " and gets something else when the call is run again, since its class " + why
-                + ", or let the caller ask, and pass what it got";
+        String message = "a journaled method leads to " + display(method) + ", which uses " + display(source)
+                + " and gets a different value when the call is replayed, since its class " + why
+                + ", or read the value in the caller, and pass it as an argument";
         return new Problem(
                 Problem.Severity.WARNING,
                 durable.binaryName(),

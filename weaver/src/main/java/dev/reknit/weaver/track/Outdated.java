@@ -35,7 +35,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed) {
             for (String each : stored.split(",")) {
                 ClassModel part = index.find(each.replace('.', '/')).orElse(null);
                 if (part != null && isUnsaved(part)) {
-                    found.add(failure("is made of " + each + ", which was " + whatWasDone(part)));
+                    found.add(failure("has state of type " + each + ", which was " + whatWasDone(part)));
                 }
             }
             return found;
@@ -45,9 +45,8 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed) {
             Set<String> missing = new TreeSet<>(List.of(stored.split(",")));
             missing.removeAll(Set.of(names.split(",")));
             for (String each : missing) {
-                found.add(failure(
-                        "was woven before " + each + " was there, which its objects may be made of now; compile it"
-                                + " again, as mvn clean does"));
+                found.add(failure("was woven before " + each
+                        + " existed, which its state may contain now; compile it again, as mvn clean does"));
             }
         }
         return found;

@@ -44,7 +44,7 @@ final class StateAccount {
         this.index = index;
         this.superclasses = new Superclasses(index, (name, heir) -> null);
         this.logs = logs;
-        this.when = checkpointed ? "whenever a call opens" : "when a call comes upon it";
+        this.when = checkpointed ? "at the start of every call" : "when a call accesses it";
     }
 
     /**

@@ -270,8 +270,8 @@ public final class TrackingDecisions {
             try {
                 neighbours.tryOut(each, nest, plans);
             } catch (ClassFileException failure) {
-                String why = "does not log its changes and is copied, for weaving "
-                        + each.type().binaryName() + " so failed: " + failure.getMessage();
+                String why = "does not log its changes and is copied, because adding write barriers to "
+                        + each.type().binaryName() + " failed: " + failure.getMessage();
                 decisions.fail(kin.members().keySet(), Severity.WARNING, why);
                 return false;
             }

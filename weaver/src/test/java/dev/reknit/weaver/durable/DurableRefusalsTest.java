@@ -98,8 +98,8 @@ class DurableRefusalsTest {
 
         assertThat(errors(weaving))
                 .containsExactly(
-                        "@Checkpointed: objects of the class cannot be saved, for tracking is switched off, and what is"
-                                + " saved is found by it; switch it on");
+                        "@Checkpointed: objects of the class cannot be saved, because tracking is switched off,"
+                                + " and saving depends on it; switch it on");
         assertThat(weaving.report().guards()).extracting(Guarded::member).containsExactly("own()");
         assertThat(weaving.report().durable()).isNull();
     }
@@ -122,9 +122,9 @@ class DurableRefusalsTest {
 
         assertThat(errors(weaver.weave(bytes(Ledger.class), INDEX)))
                 .containsExactly(
-                        "@Checkpointed: objects of the class cannot be saved, for it, or a class nested with it or above"
-                                + " it, was loaded before that was known, is excluded, or was woven elsewhere; weave it at build"
-                                + " time, together with these");
+                        "@Checkpointed: objects of the class cannot be saved, because it, or a class nested with"
+                                + " it or above it, was loaded before that was known, is excluded, or was woven elsewhere;"
+                                + " weave it at build time, together with these");
     }
 
     @Test
@@ -133,8 +133,8 @@ class DurableRefusalsTest {
 
         assertThat(errors(weaver.weave(bytes(Class.forName(Ledger.class.getName() + "$1Local")), INDEX)))
                 .containsExactly(
-                        "@Checkpointed: is on a class that is declared in code, of which the name changes when others"
-                                + " are added before it, so that its objects could not be found again; make it a class of its own");
+                        "@Checkpointed: is on a local or anonymous class, whose name is not stable, so that its"
+                                + " objects could not be found again; make it a top-level or static nested class");
     }
 
     @Test
@@ -144,8 +144,8 @@ class DurableRefusalsTest {
         assertThat(weaver.weave(bytes(Heir.class), INDEX).report().problems())
                 .extracting(Problem::message)
                 .containsExactly("inherits " + Plain.class.getName()
-                        + ".count(), of which no call is checkpointed, so that nobody notices what it changes; annotate the class"
-                        + " that it comes from, or override it");
+                        + ".count(), whose calls are not checkpointed, so that its changes go undetected; annotate"
+                        + " the class that it comes from, or override it");
     }
 
     /** A folder of class files, as builds leave it. */
@@ -175,7 +175,7 @@ class DurableRefusalsTest {
                 .filteredOn(each -> each.severity() == Problem.Severity.ERROR)
                 .extracting(Problem::message)
                 .containsExactly("was woven before " + LateOrder.class.getName()
-                        + " was there, which its objects may be made of now; compile it again, as mvn clean does");
+                        + " existed, which its state may contain now; compile it again, as mvn clean does");
         assertThat(second.report().durable()).isNotNull();
     }
 
@@ -186,7 +186,7 @@ class DurableRefusalsTest {
         weaver.letPass(name(Separate.Part.class));
 
         assertThat(errors(weaver.weave(bytes(SeparateOwner.class), INDEX)))
-                .containsExactly("is made of " + Separate.Part.class.getName()
+                .containsExactly("has state of type " + Separate.Part.class.getName()
                         + ", which was loaded before that was known, so that its objects can be saved by a StateCodec only;"
                         + " have this class loaded first, or weave both at build time");
     }
@@ -238,7 +238,7 @@ class DurableRefusalsTest {
                         .report()
                         .problems())
                 .extracting(Problem::message)
-                .containsExactly("is made of " + Separate.Part.class.getName()
+                .containsExactly("has state of type " + Separate.Part.class.getName()
                         + ", which was woven before that was known; compile that again, as mvn clean does");
     }
 }

@@ -75,9 +75,10 @@ class HelpersTest {
         assertThat(weaver.letPass(DATES)).isTrue();
 
         assertThat(problems(weaver))
-                .containsExactly("a journaled method leads to Dates.now(), which asks Instant.now() and gets something"
-                        + " else when the call is run again, since its class was loaded before this class; have this"
-                        + " one loaded first, or let the caller ask, and pass what it got");
+                .containsExactly(
+                        "a journaled method leads to Dates.now(), which uses Instant.now() and gets a different"
+                                + " value when the call is replayed, since its class was loaded before this class; have this"
+                                + " one loaded first, or read the value in the caller, and pass it as an argument");
     }
 
     @Test

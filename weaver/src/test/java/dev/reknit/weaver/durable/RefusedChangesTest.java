@@ -140,7 +140,7 @@ class RefusedChangesTest {
         assertThatThrownBy(() -> call(hasty, "book"))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageStartingWith(
-                        Hasty.class.getName() + ".book() was not called, since what it changes would not be saved");
+                        Hasty.class.getName() + ".book() was not called, since its changes would not be saved");
     }
 
     /** As a program begins: loaded before those that are nested in it. */

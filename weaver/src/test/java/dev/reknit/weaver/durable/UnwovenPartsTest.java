@@ -162,7 +162,7 @@ class UnwovenPartsTest {
                     .cause()
                     .isInstanceOf(StateRecoveryException.class)
                     .hasMessageContainingAll("shop." + shop.unwoven, "no longer woven", "clean build")
-                    .hasMessageNotContaining("giveUp");
+                    .hasMessageNotContaining("skipEntries");
             assertThat(contents(folder.resolve("crashed")).equals(before))
                     .as("the store is unchanged")
                     .isTrue();

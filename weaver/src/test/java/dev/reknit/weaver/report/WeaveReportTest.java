@@ -107,8 +107,8 @@ class WeaveReportTest {
                         "Retry",
                         null,
                         null,
-                        "writes count, and a retry finds what the failed attempt left there;"
-                                + " add @Checkpointed, or mark what is not state @Ephemeral"))));
+                        "writes count, and a retry sees the writes of the failed attempt; add @Checkpointed, or"
+                                + " mark what is not state @Ephemeral"))));
         report.add(new ClassReport(
                 "com.acme.Orders",
                 List.of(new Guarded(
@@ -137,13 +137,13 @@ class WeaveReportTest {
                         new StateField(
                                 "note",
                                 Handling.COPIED,
-                                "whenever a call opens, since classes outside its nest may write it; make it private"),
+                                "at the start of every call, since classes outside its nest may write it; make it private"),
                         new StateField("volume", Handling.TRACKED, null),
                         new StateField(
                                 "tags",
                                 Handling.COPIED,
-                                "whenever a call opens, all of it,"
-                                        + " since a com.google.common.collect.Multimap does not log its changes")),
+                                "at the start of every call, all of it, since a com.google.common.collect.Multimap does"
+                                        + " not log its changes")),
                 new DurableObjects(
                         "orders",
                         "market",

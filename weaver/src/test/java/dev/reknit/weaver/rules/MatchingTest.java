@@ -293,6 +293,6 @@ class MatchingTest {
         assertThat(book.unmatched(List.of("r:1")))
                 .extracting(Problem::line)
                 .containsExactly(
-                        "r:3: \"within(a.C)\" selects no method; look for a misspelled name, or take the rule out");
+                        "r:3: \"within(a.C)\" selects no method; look for a misspelled name, or remove the rule");
     }
 }

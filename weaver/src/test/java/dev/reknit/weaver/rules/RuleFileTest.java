@@ -79,12 +79,12 @@ class RuleFileTest {
     @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
             execution(* *(..)) => Retri()              | there is no policy Retri, was Retry meant?; allowed: LeaderOnly, Fallback, Retry,
             execution(* *(..)) => Retry(maxRetry = 2)  | Retry has no attribute maxRetry; allowed: abortOn,
-            execution(* *(..)) => Retry(maxRetries=x)  | Retry.maxRetries = x: is not a value of it; allowed: numbers of type int
+            execution(* *(..)) => Retry(maxRetries=x)  | Retry.maxRetries = x: is not a valid value; allowed: numbers of type int
             execution(* *(..)) => Retry(maxRetries=-2) | Retry.maxRetries = -2: is out of range; allowed: -1 (no limit), 0 or more
             execution(* *(..)) => Retry(jitterUnit=MILLIS) | Retry has no attribute jitterUnit
-            execution(* *(..)) => Retry(delayUnit=MILLI) | Retry.delayUnit = MILLI: is not a value of it; allowed: NANOS, MICROS
-            execution(* *(..)) => Retry(retryOn=IOException) | Retry.retryOn = IOException: is not a value of it; allowed: binary names with their packages
-            execution(* *(..)) => Retry(on=test)       | Retry.on = test: is not a value of it; allowed: a text in double quotes
+            execution(* *(..)) => Retry(delayUnit=MILLI) | Retry.delayUnit = MILLI: is not a valid value; allowed: NANOS, MICROS
+            execution(* *(..)) => Retry(retryOn=IOException) | Retry.retryOn = IOException: is not a valid value; allowed: binary names with their packages
+            execution(* *(..)) => Retry(on=test)       | Retry.on = test: is not a valid value; allowed: a string in double quotes
             execution(* *(..)) => CircuitBreaker(failureRatio = 0,25) | 0,25 has a comma; write 0.25
             execution(* *(..)) => Timeout(1,000)       | 1,000 has a comma; write 1000
             execution(* *(..)) => Timeout(1.000)       | Timeout.value = 1.000: may mean 1000; write 1 or 1000
@@ -95,19 +95,19 @@ class RuleFileTest {
             execution(* *(..)) => Retry() Timeout(5)   | expected a comma and another policy, found Timeout in
             execution(* *(..)) => Retry(), Retry()     | names a policy twice
             execution(* *(..)) => Retry(maxRetries=1,maxRetries=2) | Retry has maxRetries twice
-            execution(* *(..)) =>                      | there is no policy behind =>
+            execution(* *(..)) =>                      | there is no policy after =>
             execution(* *(..))                         | there is no => in
             => Retry()                                 | there is no pointcut
             execution(* *(.. => Retry()                | cannot be read as a pointcut; expected
             execution(* *(..)) within(a) => Retry()    | cannot be read as a pointcut; expected
             call(* *(..)) => Retry()                   | "call(* *(..))" is not supported: a method is guarded where it runs
-            execution(Foo.new(..)) => Retry()          | is not supported: a constructor cannot be made again
+            execution(Foo.new(..)) => Retry()          | is not supported: a constructor cannot be retried
             get(* a.B.c) => Retry()                    | is not supported: Reknit guards methods; allowed: execution
-            this(a.B) && execution(* *(..)) => Retry() | is not supported, for it asks what is known only while the program runs
-            target(a.B) => Retry()                     | is not supported, for it asks
-            cflow(execution(* *(..))) => Retry()       | is not supported, for it asks
-            withincode(* a.B.c()) => Retry()           | is not supported, for it asks
-            @args(a.B) => Retry()                      | is not supported, for it asks
+            this(a.B) && execution(* *(..)) => Retry() | is not supported, because it depends on run-time information
+            target(a.B) => Retry()                     | is not supported, because it depends
+            cflow(execution(* *(..))) => Retry()       | is not supported, because it depends
+            withincode(* a.B.c()) => Retry()           | is not supported, because it depends
+            @args(a.B) => Retry()                      | is not supported, because it depends
             handler(a.B) => Retry()                    | is not supported
             if(true) => Retry()                        | is not supported
             nobody() => Retry()                        | there is no pointcut nobody(); define it above

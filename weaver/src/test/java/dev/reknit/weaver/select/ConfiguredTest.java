@@ -126,9 +126,11 @@ class ConfiguredTest {
                                 + "/fetch(int)/Retry/delay = \"1\" (reknit.properties:2): there is no method fetch(int);"
                                 + " there is: fetch(java.lang.String)",
                         MIRROR + ".other: @Retry.delay: " + MIRROR
-                                + "/other/Retry/delay = \"1\" (reknit.properties:3): there is no @Retry on other; annotate it, or take the key out",
-                        MIRROR + ": @Retry.delay: " + MIRROR + "/Retry/delay = \"1\" (reknit.properties:4): there is no"
-                                + " @Retry on the class; name the method in the key, as those of methods are set one by one");
+                                + "/other/Retry/delay = \"1\" (reknit.properties:3): there is no @Retry on other; annotate"
+                                + " it, or remove the key",
+                        MIRROR + ": @Retry.delay: " + MIRROR
+                                + "/Retry/delay = \"1\" (reknit.properties:4): there is no @Retry on the class; name the"
+                                + " method in the key, since method annotations are configured individually");
     }
 
     @Test

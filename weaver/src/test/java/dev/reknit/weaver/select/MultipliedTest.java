@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** What retries of retries come to is told. */
 class MultipliedTest {
-    private static final String CURE = " for one call; take @Retry off one of them, or put one on the class for both";
+    private static final String CURE =
+            " for one call; remove @Retry from one of them, or put one on the class for both";
 
     static class Own {
         @Retry
@@ -76,18 +77,17 @@ class MultipliedTest {
     void methodsWithTheirOwn_multiply() throws IOException {
         assertThat(warnings(Own.class))
                 .containsExactly(
-                        "place(): @Retry: calls check(), which makes attempts of its own: up to 32" + CURE,
-                        "check(): @Retry: calls load(), which makes attempts of its own: up to 8" + CURE,
+                        "place(): @Retry: calls check(), which also retries: up to 32" + CURE,
+                        "check(): @Retry: calls load(), which also retries: up to 8" + CURE,
                         "again(int): @Retry: is recursive, so its attempts multiply at each level: up to 4^n for a call"
                                 + " n levels deep; move @Retry to a method that starts the recursion, or to the step that"
                                 + " can fail",
-                        "forEver(): @Retry: calls load(), which makes attempts of its own: up to endlessly many"
-                                + CURE);
+                        "forEver(): @Retry: calls load(), which also retries: up to endlessly many" + CURE);
     }
 
     @Test
     void oneOfTheClass_countsOnce() throws IOException {
         assertThat(warnings(OfClass.class))
-                .containsExactly("own(): @Retry: calls load(), which makes attempts of its own: up to 8" + CURE);
+                .containsExactly("own(): @Retry: calls load(), which also retries: up to 8" + CURE);
     }
 }

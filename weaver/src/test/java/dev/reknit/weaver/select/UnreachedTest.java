@@ -83,14 +83,14 @@ class UnreachedTest {
     void durationThatIsNeverReached_isWarnedOf() throws IOException {
         assertThat(warnings(Late.class))
                 .containsExactly(
-                        "hedge(): @Hedge.delay = 100: is 100ms, and @Timeout ends attempts after 80ms, so there is never a"
-                                + " second one; lower delay, or raise Timeout.value",
-                        "slow(): @CircuitBreaker.slowCall = 500: is 500ms, and @Timeout ends attempts after 100ms, so none"
-                                + " that heeds it is ever slow; lower slowCall, or raise Timeout.value",
+                        "hedge(): @Hedge.delay = 100: is 100ms, and @Timeout ends attempts after 80ms, so no"
+                                + " hedged attempt ever starts; lower delay, or raise Timeout.value",
+                        "slow(): @CircuitBreaker.slowCall = 500: is 500ms, and @Timeout ends attempts after 100ms,"
+                                + " so attempts time out before they count as slow; lower slowCall, or raise Timeout.value",
                         "waiting(): @Bulkhead.maxWait = 2000: is 2s, and @Timeout ends attempts after 2s, so none waits"
                                 + " that long; lower maxWait, or raise Timeout.value",
-                        "retried(): @Retry.maxDuration = 180000: is 3m, and @Timeout ends attempts after 5m, so one that it"
-                                + " ends is never made again; raise maxDuration, or lower Timeout.value");
+                        "retried(): @Retry.maxDuration = 180000: is 3m, and @Timeout ends attempts after 5m, so an"
+                                + " attempt that times out is never retried; raise maxDuration, or lower Timeout.value");
         assertThat(warnings(OfClass.class)).singleElement().asString().startsWith("own(): @Hedge.delay = 100: ");
     }
 
@@ -104,9 +104,8 @@ class UnreachedTest {
         String name = InTime.class.getName();
         Setting shorter = new Setting(name + "/hedge/Timeout/value", "50", "reknit.properties:1");
         assertThat(warnings(InTime.class, shorter))
-                .containsExactly(
-                        "hedge(): @Hedge.delay = 100: is 100ms, and @Timeout ends attempts after 50ms, so there is"
-                                + " never a second one; lower delay, or raise Timeout.value, with " + shorter);
+                .containsExactly("hedge(): @Hedge.delay = 100: is 100ms, and @Timeout ends attempts after 50ms, so no"
+                        + " hedged attempt ever starts; lower delay, or raise Timeout.value, with " + shorter);
         Setting unrelated = new Setting(name + "/hedge/Timeout/mode", "ABANDON", "reknit.properties:1");
         assertThat(warnings(InTime.class, unrelated)).isEmpty();
     }

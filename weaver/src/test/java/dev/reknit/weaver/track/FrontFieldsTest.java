@@ -62,7 +62,7 @@ class FrontFieldsTest {
                 .containsExactlyElementsOf(Stream.of(".peek", "$Counter.isAbove", "$Counter.reset")
                         .map(
                                 each -> "is used from outside of its object, in FrontFieldsTest" + each
-                                        + ", but new returns a front without state; call a method instead, which may be private")
+                                        + ", but new returns a proxy without state; call a method instead, which may be private")
                         .toList());
     }
 
@@ -72,6 +72,6 @@ class FrontFieldsTest {
                 .singleElement()
                 .extracting(Problem::message)
                 .asString()
-                .startsWith("holds for a class that extends");
+                .startsWith("applies to a class that extends");
     }
 }

@@ -37,17 +37,18 @@ class StateReportTest {
                         "tracked lines",
                         "tracked customers",
                         "tracked tags",
-                        "copied count: whenever a call opens, all of it,"
-                                + " since a java.util.concurrent.atomic.AtomicLong does not log its changes",
+                        "copied count: at the start of every call, all of it, since a"
+                                + " java.util.concurrent.atomic.AtomicLong does not log its changes",
                         "tracked shape",
                         "shared vat",
                         "shared price",
                         "shared guard",
                         "tracked total",
                         "tracked later",
-                        "copied note: whenever a call opens, since classes outside its nest may write it; make it private",
-                        "copied open: whenever a call opens,"
-                                + " since classes outside its nest may read it and change what it holds; make it private");
+                        "copied note: at the start of every call, since classes outside its nest may write it;"
+                                + " make it private",
+                        "copied open: at the start of every call, since classes outside its nest may read it and"
+                                + " change what it holds; make it private");
         assertThat(show("Line").report().state())
                 .containsExactly(new StateField("amount", StateField.Handling.TRACKED, null));
         assertThat(show("Bystander").report().state()).isEmpty();
@@ -71,6 +72,6 @@ class StateReportTest {
                         new StateField(
                                 "count",
                                 StateField.Handling.COPIED,
-                                "whenever a call opens, since tracking is switched off"));
+                                "at the start of every call, since tracking is switched off"));
     }
 }

@@ -171,11 +171,11 @@ class TrackingDecisionsTest {
         assertThat(ownership.nest(ClassModelReader.whole(file("Line")), file("Line"), plans))
                 .isNull();
         assertThat(ownership.failure("com/acme/Line"))
-                .isEqualTo(
-                        new TrackingDecisions.Failure(
-                                Problem.Severity.WARNING,
-                                "does not log its changes and is copied, for weaving com.acme.Line so failed:"
-                                        + " the class is too large once woven: all of it; guard fewer of its methods, or split it"));
+                .isEqualTo(new TrackingDecisions.Failure(
+                        Problem.Severity.WARNING,
+                        "does not log its changes and is copied, because adding write barriers to com.acme.Line"
+                                + " failed: the class is too large once woven: all of it; guard fewer of its methods, or"
+                                + " split it"));
     }
 
     @Test

@@ -39,7 +39,8 @@ public final class BackedUpFactory implements PolicyFactory<BackedUp> {
         Violation.refuseAny(violations(List.of(annotation.value()), annotation.maxWait()), "BackedUp", "");
         if (context.method().annotation(Hedge.class) != null) {
             throw new IllegalArgumentException(
-                    "BackedUp cannot go with Hedge: two attempts would write the same files; take one of the two off");
+                    "BackedUp cannot be combined with Hedge: two attempts would write the same files;"
+                            + " remove one of the two");
         }
         for (String each : annotation.exclude()) {
             try {

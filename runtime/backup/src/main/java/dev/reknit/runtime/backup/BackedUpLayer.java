@@ -141,14 +141,14 @@ final class BackedUpLayer implements Layer {
 
     private BackedUpException tooLate(@Nullable Throwable cause) {
         return failure(
-                "was not called, since another call had the files for more than " + Nanos.text(maxWaitNanos)
+                "was not called, since another call held the files for more than " + Nanos.text(maxWaitNanos)
                         + ". Raise maxWait, or try again later",
                 cause);
     }
 
     private BackedUpException interrupted(InterruptedException stop) {
         Thread.currentThread().interrupt();
-        return failure("was not called, since its thread was interrupted while another call had the files", stop);
+        return failure("was not called, since its thread was interrupted while another call held the files", stop);
     }
 
     private BackedUpException failure(String what, @Nullable Throwable cause) {
@@ -184,7 +184,7 @@ final class BackedUpLayer implements Layer {
             lock.lock();
             try {
                 if (hasEnded) {
-                    throw failure("was not called, since nobody waits for it any more", null);
+                    throw failure("was not called, since its caller is no longer waiting", null);
                 }
                 for (Path each : isBackedUp ? List.<Path>of() : paths) {
                     FileSavepoint savepoint = open(each);
@@ -244,7 +244,7 @@ final class BackedUpLayer implements Layer {
                 });
             } catch (IOException | RuntimeException e) {
                 BackedUpException told =
-                        failure("has failed, and not all of its files were put back: " + e.getMessage(), e);
+                        failure("has failed, and not all of its files were restored: " + e.getMessage(), e);
                 report(StoreCode.FILE_ROLLBACK_FAILED, told);
                 if (outcome != null) {
                     outcome.addSuppressed(told);

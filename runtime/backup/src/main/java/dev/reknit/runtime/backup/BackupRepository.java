@@ -546,7 +546,7 @@ public final class BackupRepository implements AutoCloseable {
             }
             if (found.size() > 1) {
                 throw new StoreException(
-                        "Several backups in " + folder + " are named " + numberOrName + ". Say which by their numbers: "
+                        "Several backups in " + folder + " are named " + numberOrName + ". Select one by its number: "
                                 + found.stream().map(String::valueOf).collect(Collectors.joining(" ")),
                         null);
             }

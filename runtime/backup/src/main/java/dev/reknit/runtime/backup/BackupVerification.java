@@ -45,7 +45,7 @@ final class BackupVerification {
             while (entries.hasNext()) {
                 Entry entry = entries.next();
                 if (!areWhole(entry.pieces())) {
-                    damage.add(backup + " has not all of " + entry.path());
+                    damage.add(backup + " lacks part of " + entry.path());
                 }
                 progress.accept(new BackupProgress(++files, bytes, expected));
             }

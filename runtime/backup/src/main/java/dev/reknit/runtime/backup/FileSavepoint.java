@@ -138,8 +138,8 @@ final class FileSavepoint {
     }
 
     private String wayBack(Backup to) {
-        return "To have them as they were before: reknit restore " + shelf.place + " --backup " + to.number() + " --to "
-                + path + " --replace";
+        return "To restore them: reknit restore " + shelf.place + " --backup " + to.number() + " --to " + path
+                + " --replace";
     }
 
     /** The attempt is over. */

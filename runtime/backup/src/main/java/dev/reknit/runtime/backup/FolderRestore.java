@@ -258,7 +258,7 @@ final class FolderRestore {
             return;
         }
         throw new FileAlreadyExistsException(
-                target.toString(), null, "something is there. Name another place, or have it replaced");
+                target.toString(), null, "the destination exists. Name another one, or have it replaced");
     }
 
     private boolean isWanted(String path) {
@@ -296,8 +296,7 @@ final class FolderRestore {
                 && entry.kind() != Entry.Kind.FOLDER
                 && existing != Existing.TRUSTED
                 && Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(
-                    "that is a folder, and what is restored is a file. Name what the file is to be called");
+            throw new IOException("that is a folder, and the backup holds a file. Name the destination file");
         }
         switch (entry.kind()) {
             case FOLDER -> putFolder(place, entry);

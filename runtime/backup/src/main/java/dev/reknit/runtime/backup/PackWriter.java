@@ -190,7 +190,7 @@ final class PackWriter implements AutoCloseable {
                 }
             }
         } catch (ExecutionException e) {
-            throw new IOException("a piece could not be made: " + e.getCause(), e.getCause());
+            throw new IOException("a chunk could not be prepared: " + e.getCause(), e.getCause());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -89,9 +89,9 @@ public final class Retention {
     }
 
     private static IllegalArgumentException refused(String text) {
-        return new IllegalArgumentException("'" + text
-                + "' does not say which backups are kept; allowed: such as 24 hourly, 7 daily, 12 monthly, also latest, weekly"
-                + " and yearly, or a window such as within 7d or within 12h");
+        return new IllegalArgumentException(
+                "'" + text + "' is not a retention policy; allowed: rules such as 24 hourly, 7 daily, 12 monthly, also"
+                        + " latest, weekly and yearly, or a window such as within 7d or within 12h");
     }
 
     /** Those that are kept of the backups of one folder. */

@@ -5,24 +5,24 @@ import dev.reknit.runtime.Description;
 /** An atomic method. Calls that are part of another one are not counted. */
 @Description("An atomic method")
 public interface AtomicMXBean {
-    @Description("Calls whose changes were kept")
+    @Description("Calls that committed")
     long getCommitted();
 
-    @Description("Calls that have changed nothing, since they failed")
+    @Description("Calls that rolled back")
     long getRolledBack();
 
-    @Description("Calls of which it is known only in the next process whether their changes are kept")
+    @Description("Calls whose outcome is in doubt until the next start")
     long getInDoubt();
 
-    @Description("Durable objects that were changed, all calls together")
+    @Description("Total number of durable objects changed")
     long getObjects();
 
-    @Description("How often a call had to wait for an object")
+    @Description("Waits for an object lock")
     long getWaits();
 
-    @Description("How often a call has waited for too long")
+    @Description("Lock timeouts")
     long getTimeouts();
 
-    @Description("How often calls waited for each other in a circle")
+    @Description("Deadlocks")
     long getDeadlocks();
 }

@@ -101,8 +101,9 @@ public final class AtomicUnit extends HeldLocks {
      */
     public void decidedBy(OuterTransaction transaction) {
         if (outer != null && outer != transaction) {
-            throw new RefusedCallException(site + " has a transaction in " + outer.name() + ", and cannot have one in "
-                    + transaction.name() + ", too: there is one that decides. Use one database in an atomic method");
+            throw new RefusedCallException(
+                    site + " has a transaction in " + outer.name() + ", and cannot have one in " + transaction.name()
+                            + ", too: only one database can decide the outcome. Use one database in an atomic method");
         }
         outer = transaction;
     }
@@ -124,9 +125,9 @@ public final class AtomicUnit extends HeldLocks {
      */
     public void enter() {
         if (halfway != null) {
-            throw new RefusedCallException(halfway
-                    + " has failed in this transaction after it had changed rows, so the transaction can only end."
-                    + " Roll it back and begin again: @Retry belongs on the method that begins it");
+            throw new RefusedCallException(
+                    halfway + " has failed in this transaction after it had changed rows, so the transaction is"
+                            + " rollback-only. Roll it back and begin again: @Retry belongs on the method that begins it");
         }
         calls++;
         if (outer != null) {
@@ -264,9 +265,9 @@ public final class AtomicUnit extends HeldLocks {
         }
         if (outer != null) {
             if (halfway != null && calls > 0) {
-                throw new RefusedCallException(
-                        site + " was rolled back: " + halfway + " had failed within it after it had changed the"
-                                + " database, and that was caught. Let the exception pass");
+                throw new RefusedCallException(site + " was rolled back: " + halfway
+                        + " had failed within it after it had changed the database, and the exception was"
+                        + " caught. Let the exception propagate");
             }
             outer = outer.elect(this);
             id = participants.isEmpty() ? NONE : UUID.randomUUID();

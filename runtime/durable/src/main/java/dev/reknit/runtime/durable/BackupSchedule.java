@@ -42,9 +42,10 @@ public final class BackupSchedule {
     private static final String TO = "to";
     private static final String EVERY = "every";
     private static final String KEEP = "keep";
+    private static final String ON_SHUTDOWN = "onShutdown";
     private static final String AT_END = "atEnd";
     private static final String MAX_RATE = "maxRate";
-    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, AT_END, MAX_RATE);
+    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
     private static final int MIB_PER_SECOND = 6;
 
     /** After a failure, and before the first look at what there is, which costs no start-up so. */
@@ -96,7 +97,7 @@ public final class BackupSchedule {
         Duration period = settings.duration(EVERY, Duration.ZERO);
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
-        this.atEnd = settings.flag(AT_END, false);
+        this.atEnd = settings.flag(settings.nameOrAlias(ON_SHUTDOWN, AT_END), false);
         this.bytesPerSecond = (long) settings.number(MAX_RATE, 0, 1 << 20, MIB_PER_SECOND) << 20;
         this.opened = environment.clock().instant();
         this.newest = opened;

@@ -111,7 +111,7 @@ public final class DurableGate {
     /** What the subclass has could not be saved, so nobody is to take for safe what is changed. It may be a stand-in of which no method is called. */
     private void refuseChanges(Object self) {
         String why = "extends " + lookup.lookupClass().getName()
-                + " and is not woven itself, so that what it has could not be saved; let the weaver see it";
+                + " and is not woven itself, so its fields cannot be saved; include it in weaving";
         Durables.of(Environment.current()).tellNotDurable(self.getClass(), why);
         InstanceLock.of(self).refuse(self.getClass().getName() + " " + why);
     }

@@ -165,7 +165,8 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
         } else if (!JournalOwner.isInReplay()) {
             throw new RefusedCallException(
                     "An outbox was given " + message.getClass().getName()
-                            + ", and is in no final field of a durable object, so nobody would deliver it. Declare it there");
+                            + ", but is not in a final field of a durable object, so the message would never be"
+                            + " delivered. Declare it there");
         }
         messages.add(message);
     }

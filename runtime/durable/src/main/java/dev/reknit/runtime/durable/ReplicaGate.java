@@ -102,7 +102,8 @@ public final class ReplicaGate {
         }
         if (kind != SubclassKind.MADE) {
             throw new IllegalStateException(front.getClass().getName() + " extends " + name
-                    + ", whose replicas would not have what it adds; keep an object of that class in a field instead");
+                    + ", whose replicas would lack the members of the subclass; keep an object of that class in a"
+                    + " field instead");
         }
         Redundant said = type.getAnnotation(Redundant.class);
         MethodHandle constructor = lookup.findConstructor(

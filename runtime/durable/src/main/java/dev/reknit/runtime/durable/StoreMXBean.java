@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Description("A store with durable objects")
 public interface StoreMXBean {
-    @Description("Where the store is")
+    @Description("Location of the store")
     String getWhere();
 
-    @Description("Whether it has ended by a failure, so that nothing more is saved until it is opened anew")
+    @Description("Whether the store has failed, and rejects writes until it is reopened")
     boolean isEnded();
 
     @Description("Why its database is unavailable, or null; the store resumes by itself")
@@ -21,25 +21,25 @@ public interface StoreMXBean {
         return null;
     }
 
-    @Description("The objects that are alive")
+    @Description("Live durable objects")
     String[] getObjects();
 
-    @Description("How many calls have changed an object since its last checkpoint, all objects together")
+    @Description("Total number of calls that have changed an object since its last checkpoint")
     long getUnsaved();
 
-    @Description("How many checkpoints were written since the objects that are alive were constructed")
+    @Description("Checkpoints written since the live objects were constructed")
     long getCheckpoints();
 
-    @Description("How many checkpoints could not be written")
+    @Description("Failed checkpoints")
     long getFailedCheckpoints();
 
     @Description("The longest time that calls had to wait for a checkpoint, in nanoseconds")
     long getLongestPauseNanos();
 
-    @Description("How many runs of the program are known that did not end in good order")
+    @Description("Known runs of the application that did not shut down cleanly")
     long getFailures();
 
-    @Description("The position of the last record of the log that is safe")
+    @Description("Position of the last durable journal record")
     long getSafePosition();
 
     /**
@@ -48,7 +48,7 @@ public interface StoreMXBean {
      *
      * @throws IllegalArgumentException if no object of that name is alive
      */
-    @Description("How things stand with an object")
+    @Description("Returns the checkpoint status of an object")
     Map<String, String> status(String object);
 
     /**
@@ -59,8 +59,7 @@ public interface StoreMXBean {
     @Description("Writes a checkpoint of an object, and waits for it")
     void checkpoint(String object);
 
-    @Description(
-            "Writes a checkpoint of each object that was changed since its last one, and waits for them; how many objects there are")
+    @Description("Writes a checkpoint of each changed object and waits for them; returns the number of objects")
     int checkpointAll();
 
     /**
@@ -68,7 +67,6 @@ public interface StoreMXBean {
      *
      * @throws IllegalStateException if that is not configured
      */
-    @Description(
-            "Makes a backup of the store, to where reknit.store.<name>.backup.to says, and waits for it; its number")
+    @Description("Backs up the store to reknit.store.<name>.backup.to and waits; returns the number of the backup")
     long backUp();
 }

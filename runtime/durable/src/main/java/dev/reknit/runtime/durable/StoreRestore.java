@@ -149,7 +149,7 @@ public final class StoreRestore {
             each.obsoleteAt(timeline.last()).forEach(file -> needless.add(Snapshot.file(file.number())));
         }
         if (!any && archive.from() == 0 && archive.moment().isTime()) {
-            throw StoreBackups.nowhere(backups, source, archive.moment(), "the log that they have begins later");
+            throw StoreBackups.nowhere(backups, source, archive.moment(), "their journal begins later");
         }
         return needless;
     }
@@ -161,7 +161,7 @@ public final class StoreRestore {
                     source,
                     moment,
                     "a checkpoint of " + recipe.object().identity()
-                            + " came and went between two of them, which backup.every prevents");
+                            + " was written and pruned between two backups, which backup.every prevents");
         }
         if (!recipe.isCertain()) {
             uncertain.add(recipe.object().identity());
@@ -183,7 +183,7 @@ public final class StoreRestore {
         boolean has = folder.list().stream().anyMatch(StoreLayout::isData);
         if (has && !replace) {
             throw new StoreException(
-                    "There is a store in " + folder + ". Name another place, or give --replace.", null);
+                    "There is a store in " + folder + ". Name another folder, or pass --replace.", null);
         }
         return has;
     }
@@ -222,7 +222,8 @@ public final class StoreRestore {
                 throw Timeline.refused(
                         "The object",
                         "the backups and the store in " + target
-                                + " do not have all of its log since that moment, so its partners in atomic units are not known. If it has none, give --alone");
+                                + " lack part of its journal since that moment, so its transaction partners are"
+                                + " unknown. If it has none, pass --alone");
             }
             try (Archive archive = joined != null ? joined : Archive.until(backups, source, moment, keys)) {
                 Timeline timeline = archive.timeline(joined == null ? null : there);
@@ -244,7 +245,8 @@ public final class StoreRestore {
     private static Identity only(Timeline timeline, Predicate<Identity> wanted, Moment moment) {
         if (!moment.isTime() && timeline.last() < moment.position()) {
             throw Timeline.refused(
-                    "The object", "the log ends at position " + timeline.last() + ". Name an earlier one, or a time");
+                    "The object",
+                    "the journal ends at position " + timeline.last() + ". Name an earlier one, or a time");
         }
         List<Identity> all = timeline.objects().stream()
                 .map(ObjectHistory::identity)
@@ -257,7 +259,7 @@ public final class StoreRestore {
         throw Timeline.refused(
                 "The object",
                 (fitting.isEmpty()
-                        ? "there was no such one then. There were: " + some(all)
+                        ? "it did not exist at that time. These did: " + some(all)
                         : "name one of " + some(fitting)));
     }
 

@@ -34,12 +34,12 @@ final class ApplicationCode {
     /** The class whose code did not bear it. */
     private static String place(Throwable thrown) {
         StackTraceElement[] frames = thrown.getStackTrace();
-        return frames.length == 0 ? "the classes of today" : "the class " + frames[0].getClassName() + " of today";
+        return frames.length == 0 ? "the current classes" : "the current class " + frames[0].getClassName();
     }
 
     private static String cure(Throwable thrown) {
         return thrown instanceof ClassCastException
-                ? "Give the field its old type again, or one that both types have, such as Map for HashMap and TreeMap."
-                : "Have its code take what was saved, or go back to the version that wrote it.";
+                ? "Give the field its old type again, or a common supertype, such as Map for HashMap and TreeMap."
+                : "Change its code to accept the saved values, or go back to the version that wrote them.";
     }
 }

@@ -78,7 +78,7 @@ final class ArraySerializer extends Serializer {
         if (length != Array.getLength(there)) {
             throw new StateReadException("A final field refers to an array of " + Array.getLength(there)
                     + " elements, and the saved state has one of " + length
-                    + " for it. Let the constructor make it of that length, or make the field not final.");
+                    + " for it. Create it with that length in the constructor, or make the field not final.");
         }
     }
 

@@ -38,7 +38,7 @@ class ByteInput {
     int skip(int size) {
         int from = at;
         if (size < 0 || size > end - from) {
-            throw damaged(size + " bytes are to follow, " + (end - from) + " are there");
+            throw damaged(size + " bytes are expected, " + (end - from) + " remain");
         }
         at = from + size;
         return from;
@@ -54,7 +54,7 @@ class ByteInput {
     boolean bool() {
         byte value = one();
         if (value >>> 1 != 0) {
-            throw damaged(value + " for a truth value; allowed: 0, 1");
+            throw damaged(value + " for a boolean; allowed: 0, 1");
         }
         return value != 0;
     }
@@ -113,7 +113,7 @@ class ByteInput {
     int countOfWhatIsLeft() {
         int value = count();
         if (value > end - at) {
-            throw damaged(value + " things are to follow in " + (end - at) + " bytes");
+            throw damaged(value + " items are expected in " + (end - at) + " bytes");
         }
         return value;
     }
@@ -130,7 +130,7 @@ class ByteInput {
         return switch (one()) {
             case Tag.LATIN -> latin();
             case Tag.WIDE -> wide();
-            default -> throw damaged("something else where a text should be");
+            default -> throw damaged("expected a string");
         };
     }
 
@@ -142,7 +142,7 @@ class ByteInput {
     String wide() {
         int length = countOfWhatIsLeft();
         if (length > Integer.MAX_VALUE / 2) {
-            throw damaged("a text of " + length + " characters");
+            throw damaged("a string of " + length + " characters");
         }
         int from = skip(length * 2);
         char[] text = new char[length];

@@ -26,8 +26,8 @@ final class CodecSerializer<T> extends Serializer {
         to.putCount(parts.size());
         for (Object each : parts) {
             if (!Serializers.isInline(each)) {
-                throw to.refusal("a " + codec.type().getName() + ", of which the codec "
-                        + codec.getClass().getName() + " gives a part that may be changed: " + each);
+                throw to.refusal("a " + codec.type().getName() + ", for which the codec "
+                        + codec.getClass().getName() + " returns a mutable value: " + each);
             }
             to.putReference(each);
         }
@@ -43,8 +43,8 @@ final class CodecSerializer<T> extends Serializer {
             return codec.value(parts, from.version());
         } catch (RuntimeException e) {
             throw new StateReadException(
-                    "The codec " + codec.getClass().getName() + " cannot make a "
-                            + codec.type().getName() + " of what the saved state has: " + parts + ", version "
+                    "The codec " + codec.getClass().getName() + " cannot create a "
+                            + codec.type().getName() + " from the saved values: " + parts + ", version "
                             + from.version(),
                     e);
         }

@@ -102,7 +102,7 @@ final class ConstantSerializer extends Serializer {
             }
         }
         throw new StateReadException("The saved state has the constant " + type().getName() + '.' + name
-                + ", which is not there. Put it back, or give the constant that takes its place @FormerNames(\"" + name
+                + ", which no longer exists. Restore it, or annotate its replacement with @FormerNames(\"" + name
                 + "\").");
     }
 }

@@ -38,11 +38,10 @@ final class Conversion {
                 ? isWider(from, to)
                 : !WIDER.containsKey(to) && (!WIDER.containsKey(from) || isGeneral(now.type()));
         if (!wider) {
-            throw new StateReadException(
-                    "Field " + owner + '.' + now.name() + " is " + name(now.type()) + " and was " + name(then.type())
-                            + " in the saved state, of which not all values fit. Make it " + name(then.type())
-                            + " again; or leave \"" + name(then.type()) + ' ' + now.name()
-                            + "\" as it was, give the new field another name, and set it from the old one.");
+            throw new StateReadException("Field " + owner + '.' + now.name() + " is " + name(now.type()) + " and was "
+                    + name(then.type()) + " in the saved state, and not all values can be converted. Make it "
+                    + name(then.type()) + " again; or leave \"" + name(then.type()) + ' ' + now.name()
+                    + "\" as it was, give the new field another name, and set it from the old one.");
         }
     }
 

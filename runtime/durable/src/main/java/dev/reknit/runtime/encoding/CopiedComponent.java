@@ -47,6 +47,7 @@ record CopiedComponent(
 
     private StateReadException refusal() {
         return new StateReadException("The elements of " + component
-                + " need the record to be made, and its constructor copies them. Let it keep what it is given.");
+                + " refer back to the record, and its constructor copies them. Let it keep its argument without"
+                + " copying.");
     }
 }

@@ -45,8 +45,7 @@ final class ElementTypes {
 
     static StateReadException unchangeable(Variable variable) {
         return new StateReadException("The elements of " + variable.name()
-                + " had another type when they were saved, and are in something that cannot be changed. "
-                + variable.cure());
+                + " had another type when they were saved, and are in an immutable container. " + variable.cure());
     }
 
     @SuppressWarnings("unchecked") // What it may hold is found out here.

@@ -56,8 +56,7 @@ final class EnumSerializer extends Serializer {
         }
         throw new StateReadException("The saved state has the constant " + name + " of the enum " + type().getName()
                 + ", which has only " + descriptor().constants()
-                + " now. Put it back, or give the constant that takes its place"
-                + " @FormerNames(\"" + name + "\").");
+                + " now. Restore it, or annotate its replacement with @FormerNames(\"" + name + "\").");
     }
 
     private static List<String> formerNamesOf(Enum<?> constant) {

@@ -44,7 +44,7 @@ final class Enums {
         if (from.takeReference() instanceof Enum<?> sample) {
             return sample.getDeclaringClass();
         }
-        throw from.damaged("something else where an enum constant should be");
+        throw from.damaged("expected an enum constant");
     }
 
     private static <E extends Enum<E>> Enum<?> sample(EnumSet<E> set, StateWriter to) {

@@ -48,7 +48,7 @@ public record FieldNotes(String text) {
                                 && !each.isNamed(stored)
                                 && lines.contains(name + ' ' + each.name())) {
                             throw new StateReadException(
-                                    "a newer version of the program has renamed " + each.name() + " to " + name);
+                                    "a newer version of the application has renamed " + each.name() + " to " + name);
                         }
                     }));
         }

@@ -61,7 +61,7 @@ final class FinalFields {
         if (!fits(there, then, serializer)) {
             throw new StateReadException("A final field refers to a "
                     + there.getClass().getName() + ", and the saved state has a " + then.name()
-                    + " for it. Let the constructor make one of those, or make the field not final.");
+                    + " for it. Create that type in the constructor, or make the field not final.");
         }
     }
 

@@ -130,7 +130,7 @@ final class FixedParts {
             if (saved.size() != there.size()) {
                 throw new StateReadException("A final field leads to a "
                         + Serializers.of(holder).descriptor().name()
-                        + ", which cannot be filled, and it cannot be told which of its parts is the "
+                        + ", which cannot be filled, and it is ambiguous which of its elements is the "
                         + stored.typeOf(stored.slot(saved.get(i))).descriptor.name()
                         + " of the saved state. Make the field not final.");
             }

@@ -304,8 +304,9 @@ public final class GraphDecoding {
         StoredClass type = stored.typeOf(slot);
         if (underWay.get(slot)) {
             throw new StateReadException("The saved state has an object of the class " + type.descriptor.name()
-                    + " that is needed to make itself: by final fields, components of records, or elements of Set.of"
-                    + " and keys of Map.of. Make one of the fields not final, or use a HashSet or HashMap.");
+                    + " in a reference cycle that cannot be rebuilt: it consists of final fields, components of"
+                    + " records, or elements of Set.of and keys of Map.of. Make one of the fields not final, or"
+                    + " use a HashSet or HashMap.");
         }
         underWay.set(slot);
         if (lenient) {

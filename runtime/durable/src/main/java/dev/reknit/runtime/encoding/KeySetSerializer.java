@@ -39,7 +39,7 @@ final class KeySetSerializer extends Serializer {
         // What a key set does to a map that logs its changes passes the log by, so a map of its own is none of these.
         Object map = own ? from.takeInto(new ConcurrentHashMap<>()) : from.takeReference();
         if (!(map instanceof ConcurrentHashMap<?, ?>)) {
-            throw from.damaged("keys of something else than a concurrent map");
+            throw from.damaged("a key set whose owner is not a concurrent map");
         }
         return keys((ConcurrentHashMap<?, ?>) map, value);
     }

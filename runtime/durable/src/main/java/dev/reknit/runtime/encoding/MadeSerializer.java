@@ -17,8 +17,8 @@ final class MadeSerializer extends Serializer {
         this.woven = woven;
         this.refused = new RefusedSerializer(
                 type,
-                "which a container made of the class " + woven.type().getName()
-                        + " that it extends: refer to an object of that class, or mark the field @Ephemeral");
+                "which a container generated as a subclass of " + woven.type().getName()
+                        + ": refer to an object of that class, or mark the field @Ephemeral");
     }
 
     /** The serializer of an object that is there, to be filled. */

@@ -168,8 +168,9 @@ final class RecordSerializer extends Serializer {
                 throw (Error) e;
             }
             throw new StateReadException(
-                    "The record " + type().getName() + " refuses what the saved state has for it: " + e
-                            + ". Let its constructor accept older values, or give the component its former name by @FormerNames.",
+                    "The record " + type().getName() + " rejects its saved values: " + e
+                            + ". Let its constructor accept older values, or give the component its former name by"
+                            + " @FormerNames.",
                     e);
         }
     }

@@ -14,7 +14,7 @@ final class RefusedSerializer extends Serializer {
             java.io.Reader.class, "which has a position in data that cannot be read twice",
             java.util.stream.BaseStream.class, "which can be read only once",
             java.util.Iterator.class, "which has a position that cannot be set",
-            java.nio.channels.Channel.class, "which is connected to something outside",
+            java.nio.channels.Channel.class, "which holds an external resource",
             java.util.concurrent.Executor.class, "which is running code");
 
     private final String reason;
@@ -31,7 +31,7 @@ final class RefusedSerializer extends Serializer {
             }
         }
         return java.net.Socket.class.isAssignableFrom(type) || java.net.ServerSocket.class.isAssignableFrom(type)
-                ? "which is connected to something outside: mark the field @Ephemeral"
+                ? "which holds an external resource: mark the field @Ephemeral"
                 : null;
     }
 

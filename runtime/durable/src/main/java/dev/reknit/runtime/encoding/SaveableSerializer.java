@@ -83,15 +83,14 @@ final class SaveableSerializer extends Serializer {
                 return new RefusedSerializer(
                         type,
                         "which extends a woven class and is not woven itself (" + each.getName()
-                                + "): let the weaver see it");
+                                + "): include it in weaving");
             }
         }
         try {
             return new SaveableSerializer(type, List.copyOf(shapes), List.copyOf(classes), constructor(type));
         } catch (NoSuchMethodException made) {
             return new RefusedSerializer(
-                    type,
-                    "which is a component that Spring makes, and no state: mark the field that refers to it @Ephemeral");
+                    type, "which is a Spring component rather than state: mark the field that refers to it @Ephemeral");
         } catch (ReflectiveOperationException | RuntimeException e) {
             return new RefusedSerializer(
                     type,
@@ -116,13 +115,13 @@ final class SaveableSerializer extends Serializer {
     void put(Object object, StateWriter to) {
         if (owns && !to.knows(object) && listener(object) instanceof StateOwner owner) {
             if (!owner.isOf(object)) {
-                throw to.refusal(
-                        "a copy of a " + type().getName() + " that no constructor has made, which has no state of its"
-                                + " own: refer to the object itself, or mark the field @Ephemeral");
+                throw to.refusal("a copy of a " + type().getName()
+                        + " that was created without a constructor, and is not durable: refer to the"
+                        + " object itself, or mark the field @Ephemeral");
             }
             String reason = to.isGiven() ? null : owner.whyNotMade();
             if (reason != null) {
-                throw to.refusal("a " + type().getName() + ", which has a state of its own and " + reason
+                throw to.refusal("a " + type().getName() + ", which is a separate durable object and " + reason
                         + ": mark the field @Ephemeral, or keep its key");
             }
             if (!to.isGiven()) {
@@ -162,7 +161,7 @@ final class SaveableSerializer extends Serializer {
     Object make(StateReader from) {
         if (constructor == null) {
             throw new StateReadException("The saved state has an object of " + type().getName()
-                    + (owns ? ", which has a state of its own" : ", which is abstract now"));
+                    + (owns ? ", which is a separate durable object" : ", which is abstract now"));
         }
         try {
             return (Object) constructor.invokeExact(from);
@@ -221,9 +220,8 @@ final class SaveableSerializer extends Serializer {
             return new Given(field, field.get(there));
         } catch (ReflectiveOperationException | RuntimeException closed) {
             throw new StateReadException(
-                    "The field " + type.getName() + '.' + name
-                            + " is new, and what the constructor has put into it cannot be read (" + closed
-                            + "): open its package to Reknit",
+                    "The field " + type.getName() + '.' + name + " is new, and its initial value cannot be read ("
+                            + closed + "): open its package to Reknit",
                     closed);
         }
     }

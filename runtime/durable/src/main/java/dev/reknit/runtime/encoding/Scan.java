@@ -58,7 +58,7 @@ final class Scan {
         Descriptor type = classes.apply(in.count()).descriptor;
         if (++depth > DEEPEST) {
             depth = 0;
-            throw in.damaged("values within values, too deep");
+            throw in.damaged("values nested too deep");
         }
         switch (type.kind()) {
             case ENUM -> in.count();

@@ -70,7 +70,7 @@ abstract class Serializer {
 
     /** Writes the fields of a collection or map of the given size, without its contents. */
     void writeFields(Object object, int size, StateWriter to) {
-        throw new AssertionError(descriptor.name() + " is no collection");
+        throw new AssertionError(descriptor.name() + " is not a collection");
     }
 
     /** Makes an object; takes the final fields, and for what cannot be changed, the contents. */

@@ -57,12 +57,13 @@ final class Serializers {
         }
         String known = RefusedSerializer.reason(type);
         if (known == null && type.getClassLoader() != null && (type.isAnonymousClass() || type.isLocalClass())) {
-            return "which is declared in code, so that its name changes when others are added before it: make it a static nested class";
+            return "which is a local or anonymous class, whose name is not stable: make it a static nested class";
         }
         return known != null
                 ? known
-                : "which is neither woven nor has a codec: let the weaver see its class (nest it in one of the state, or declare a field as it or as a type that it extends), or provide a StateCodec for it, or mark the field"
-                        + " @Ephemeral";
+                : "which is neither woven nor has a codec: make its class reachable for the weaver (nest"
+                        + " it in a state class, or declare a field of its type or a supertype), or provide a"
+                        + " StateCodec for it, or mark the field @Ephemeral";
     }
 
     /** Whether every value of a declared type is written where it stands, whatever it is. */

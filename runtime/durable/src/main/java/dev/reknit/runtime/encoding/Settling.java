@@ -158,7 +158,7 @@ public final class Settling {
                         each + ", which is called after recovery, throws " + thrown.getCause(), thrown.getCause());
             } catch (IllegalAccessException | IllegalArgumentException e) {
                 throw new StateReadException(
-                        "@AfterRecovery on " + each + "; allowed: a method of an object, without parameters", e);
+                        "@AfterRecovery on " + each + "; allowed: an instance method without parameters", e);
             }
         }
     }

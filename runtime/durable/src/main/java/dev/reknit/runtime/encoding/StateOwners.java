@@ -11,7 +11,7 @@ public interface StateOwners {
     /** For state that refers to none. */
     StateOwners NONE = (type, key) -> {
         throw new StateReadException(
-                "The saved state refers to a " + type.getName() + ", which has a state of its own");
+                "The saved state refers to a " + type.getName() + ", which is a separate durable object");
     };
 
     /**

@@ -180,7 +180,7 @@ public final class StateReader extends ByteInput {
      */
     Object takeInto(Object empty) {
         if (one() != Tag.OBJECT) {
-            throw damaged("something else where a reference should be");
+            throw damaged("expected a reference");
         }
         return graph.into(number(), empty);
     }
@@ -264,7 +264,7 @@ public final class StateReader extends ByteInput {
     private Object value() {
         StoredClass type = graph.stored().stored(count());
         if (!type.descriptor.kind().inline || depth > DEEPEST + GraphDecoding.DEEPEST) {
-            throw damaged("values within values, too deep, or an object where a value should be");
+            throw damaged("values nested too deep, or an object where a value should be");
         }
         Serializer serializer = graph.serializer(type);
         if (type.descriptor.kind() == Kind.ENUM && !(serializer instanceof UnknownSerializer)) {
@@ -290,7 +290,7 @@ public final class StateReader extends ByteInput {
         if (takeReference() instanceof String text) {
             return text;
         }
-        throw damaged("something else where a text should be");
+        throw damaged("expected a string");
     }
 
     /** The keys or components of what is being made are about to be used. */

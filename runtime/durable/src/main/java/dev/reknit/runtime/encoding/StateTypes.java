@@ -172,7 +172,7 @@ public final class StateTypes {
         if (!same || now.contents() != then.contents()) {
             throw new StateReadException("The saved state has " + then.name() + " as " + then.kind() + " with "
                     + then.contents() + "; the class is " + now.kind() + " with " + now.contents()
-                    + " now. Give the class as it is now another name.");
+                    + " now. Give the new class another name.");
         }
         return serializer;
     }
@@ -192,8 +192,8 @@ public final class StateTypes {
             // Renamed or removed, as the message below says.
         }
         return new StateReadException("The saved state has an object of the class " + name
-                + ", which is not among those that the state may have objects of. If the class was renamed or moved,"
-                + " give it @FormerNames(\"" + name
+                + ", which is not among the allowed classes of this state. If the class was renamed or moved, give"
+                + " it @FormerNames(\"" + name
                 + "\"); if it is not reachable by the declared types of fields, declare it.");
     }
 

@@ -229,7 +229,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     private void putWide(String text) {
         int length = text.length();
         if (length > Integer.MAX_VALUE / 2 - 1024) {
-            throw refusal("a text of " + length + " characters, which is too long");
+            throw refusal("a string of " + length + " characters, which is too long");
         }
         ensure(length * 2 + MOST_NUMBER_BYTES + 1);
         bytes[at++] = Tag.WIDE;
@@ -261,7 +261,8 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     int classOf(Serializer serializer) {
         if (!classes.mayComeBack(serializer)) {
             throw refusal("a " + serializer.type().getTypeName()
-                    + ", whose class is not found by the class loader of the object that is saved: load both by one");
+                    + ", whose class is not found by the class loader of the object that is saved: use one class"
+                    + " loader for both");
         }
         return classes.number(serializer);
     }

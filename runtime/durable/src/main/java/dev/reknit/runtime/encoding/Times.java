@@ -80,7 +80,7 @@ final class Times {
                     if (from.takeReference() instanceof ZoneId zone) {
                         return ZonedDateTime.ofLocal(local, zone, ZoneOffset.ofTotalSeconds(from.takeInt()));
                     }
-                    throw from.damaged("something else where a time zone should be");
+                    throw from.damaged("expected a time zone");
                 });
     }
 

@@ -11,7 +11,8 @@ import java.lang.reflect.Parameter;
 record Variable(String name, String cure) {
     static Variable of(Field field) {
         return new Variable(
-                field.toGenericString(), "Give the field the type that it had, and the new one another name.");
+                field.toGenericString(),
+                "Restore the field's former type, and add a field with another name for the new type.");
     }
 
     static Variable of(Parameter parameter) {

@@ -126,8 +126,8 @@ public final class Identities implements CallEncoding.Known {
                         position,
                         runner.called(),
                         "it was given object " + number
-                                + " of the state, which the checkpoint that is left does not have. Put copies"
-                                + " of damaged or missing files in their places",
+                                + " of the state, which the remaining checkpoint lacks. Restore the damaged or"
+                                + " missing files from a copy",
                         null);
             }
             found.put(place, object);

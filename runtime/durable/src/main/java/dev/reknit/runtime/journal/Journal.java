@@ -333,9 +333,9 @@ public final class Journal {
         if (length > this.log.maxRecordBytes()) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + this + " take " + length
-                            + " bytes in the log; allowed: up to "
-                            + this.log.maxRecordBytes()
-                            + ". Enlarge the segments (reknit.store.<name>.segmentBytes), or pass them in several calls",
+                            + " bytes in the journal; allowed: up to " + this.log.maxRecordBytes()
+                            + ". Enlarge the segments (reknit.store.<name>.segmentBytes), or pass them in several"
+                            + " calls",
                     null);
         }
         this.log.checkWritable(method);

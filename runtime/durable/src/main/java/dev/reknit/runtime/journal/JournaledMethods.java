@@ -123,7 +123,7 @@ public final class JournaledMethods {
                     : there.unreflectSpecial(journaled, owner);
         } catch (IllegalAccessException closed) {
             throw new IllegalStateException(
-                    "@Journaled on " + method + ": cannot be called to run the journal again from "
+                    "@Journaled on " + method + ": cannot be called to replay the journal from "
                             + lookup.lookupClass().getName() + "; the package of the superclass is not open to it",
                     closed);
         }

@@ -193,9 +193,7 @@ public final class ObjectLog {
             await(position, method.durability());
         } catch (StoreException unsafe) {
             throw withContext(
-                    method + " on " + this
-                            + " was made, and it is not known whether it will be there when the object is recovered: ",
-                    unsafe);
+                    method + " on " + this + " was executed, but it is not known whether it is durable: ", unsafe);
         }
     }
 
@@ -286,7 +284,7 @@ public final class ObjectLog {
 
     /** Returns the failure of a call whose record could not be appended. */
     public StoreException notMade(JournaledMethod method, StoreException why) {
-        return withContext(method + " on " + this + " has not happened, since it cannot be written to the log: ", why);
+        return withContext(method + " on " + this + " had no effect, since it cannot be written to the journal: ", why);
     }
 
     /**

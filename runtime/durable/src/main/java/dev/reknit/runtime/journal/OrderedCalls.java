@@ -109,18 +109,20 @@ public final class OrderedCalls {
         Journal around = CurrentCall.ofThread().journal();
         UndoLog log = UndoLog.current();
         if (around != null) {
-            throw new IllegalStateException(
-                    method + " on " + journal + " is called by a journaled call on " + around
-                            + ", which is made once more for each machine, or after a crash. Call it after that, from a method that is not journaled");
+            throw new IllegalStateException(method + " on " + journal + " is called by a journaled call on " + around
+                    + ", which is replayed on each machine, or after a crash. Call it after that, from a"
+                    + " method that is not journaled");
         }
         if (log != null && log.unit() != null) {
-            throw new IllegalStateException(method + " on " + journal + " is called by an @Atomic method, and other"
-                    + " machines could not take it back. Call it before or after that");
+            throw new IllegalStateException(method + " on " + journal
+                    + " is called by an @Atomic method, and other machines could not roll it back. Call it before"
+                    + " or after that");
         }
         if (InstanceLock.of(self).isHeldByCurrentThread()) {
-            throw new IllegalStateException(method + " on " + journal + " is called by another method of the object,"
-                    + " which keeps every call out until it ends. Annotate that with @Journaled, too, so that both are one call, or make the"
-                    + " calls from outside of the object");
+            throw new IllegalStateException(method + " on " + journal
+                    + " is called by another method of the object, which holds the object's lock. Annotate that"
+                    + " with @Journaled, too, so that both are one call, or make the calls from outside of the"
+                    + " object");
         }
         return new Sent(self, method);
     }
@@ -305,7 +307,10 @@ public final class OrderedCalls {
         }
         if (journal.takeReplaying()) {
             throw new ReplayException(
-                    0, method.toString(), "it did not run: something came before its body", outcome.failure());
+                    0,
+                    method.toString(),
+                    "it did not run: the call was intercepted before its body",
+                    outcome.failure());
         }
         return outcome;
     }

@@ -11,6 +11,6 @@ public final class ReplayException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     public ReplayException(long position, String method, String reason, @Nullable Throwable cause) {
-        super((position == 0 ? "" : "at position " + position + " of the log, ") + method + ": " + reason, cause);
+        super((position == 0 ? "" : "at position " + position + " of the journal, ") + method + ": " + reason, cause);
     }
 }

@@ -65,7 +65,7 @@ class DeclaredElementsTest {
         assertThat(line.ids()).containsExactly(1L);
         assertThatThrownBy(() -> Settling.of(Line.class).convert(new Line((List<Long>) (List<?>) List.of(1)), false))
                 .isInstanceOf(StateReadException.class)
-                .hasMessageContaining("cannot be changed");
+                .hasMessageContaining("an immutable container");
     }
 
     @Test
@@ -86,6 +86,6 @@ class DeclaredElementsTest {
                 .hasMessageContainingAll("has a java.lang.Integer in", "other, which is for java.lang.String now");
         assertThatThrownBy(() -> convert("wider", Collections.unmodifiableMap(new HashMap<>(Map.of(7, List.of())))))
                 .isInstanceOf(StateReadException.class)
-                .hasMessageContaining("cannot be changed");
+                .hasMessageContaining("an immutable container");
     }
 }

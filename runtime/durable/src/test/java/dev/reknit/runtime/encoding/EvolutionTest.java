@@ -67,10 +67,10 @@ class EvolutionTest {
     void fieldThatWasNarrowed_isRefusedWithItsName() {
         assertThatThrownBy(() -> Saved.copy(then(), Versions.Narrower.class))
                 .isInstanceOf(StateReadException.class)
-                .hasMessage(
-                        "Field " + Versions.Narrower.class.getName()
-                                + ".lost is int and was long in the saved state, of which not all values fit. Make it long again; or"
-                                + " leave \"long lost\" as it was, give the new field another name, and set it from the old one.");
+                .hasMessage("Field " + Versions.Narrower.class.getName()
+                        + ".lost is int and was long in the saved state, and not all values can be converted. Make"
+                        + " it long again; or leave \"long lost\" as it was, give the new field another name, and"
+                        + " set it from the old one.");
     }
 
     @Test
@@ -78,10 +78,12 @@ class EvolutionTest {
         Object saved = new HashMap<>();
         assertThatThrownBy(() -> ApplicationCode.run(() -> (TreeMap<?, ?>) saved))
                 .isInstanceOf(StateReadException.class)
-                .hasMessageStartingWith("The saved state does not fit the class " + EvolutionTest.class.getName()
-                        + " of today: java.lang.ClassCastException: class java.util.HashMap cannot be cast")
+                .hasMessageStartingWith(
+                        "The saved state does not fit the current class " + EvolutionTest.class.getName()
+                                + " of today: java.lang.ClassCastException: class java.util.HashMap cannot be cast")
                 .hasMessageEndingWith(
-                        ". Give the field its old type again, or one that both types have, such as Map for HashMap and TreeMap.");
+                        ". Give the field its old type again, or a common supertype, such as Map for HashMap and"
+                                + " TreeMap.");
     }
 
     @Test

@@ -69,7 +69,10 @@ class TypeArgumentsTest {
         assertThatThrownBy(() -> settle(holder.apply(7)))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContainingAll(
-                        "has a java.lang.Integer within", ".it, ", "java.lang.Long now", "Give the field");
+                        "has a java.lang.Integer within",
+                        ".it, ",
+                        "java.lang.Long now",
+                        "Restore the field's former type");
     }
 
     @ParameterizedTest

@@ -5,18 +5,18 @@ import dev.reknit.runtime.Description;
 /** A bulkhead, to be looked at by JMX. */
 @Description("A bulkhead")
 public interface BulkheadMXBean {
-    @Description("How many attempts may run at a time now")
+    @Description("Current limit on concurrent attempts")
     int getLimit();
 
-    @Description("How many attempts run")
+    @Description("Running attempts")
     int getRunning();
 
-    @Description("How many calls wait")
+    @Description("Queued calls")
     int getWaiting();
 
-    @Description("How many attempts were let in")
+    @Description("Accepted attempts")
     long getAccepted();
 
-    @Description("How many attempts were rejected")
+    @Description("Rejected attempts")
     long getRejected();
 }

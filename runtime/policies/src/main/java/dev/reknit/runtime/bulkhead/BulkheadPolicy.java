@@ -120,7 +120,7 @@ final class BulkheadPolicy implements Policy {
     /** Has the thread wait for a permit, as far as it may. */
     int park(Permits permits) {
         if (maxWaitNanos == 0) {
-            throw rejection("no more may; raise value, or let calls wait by "
+            throw rejection("that is the limit; raise value, or let calls wait by "
                     + (method.isIntercepted() ? "@Asynchronous" : "maxWait"));
         }
         ParkedCall waiter = new ParkedCall();
@@ -132,7 +132,7 @@ final class BulkheadPolicy implements Policy {
             cell = waiter.await(permits, environment.clock(), maxWaitNanos);
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw rejection("the thread was interrupted while it waited for one to end");
+            throw rejection("the thread was interrupted while it waited for a permit");
         }
         if (cell == StripedPermits.NONE) {
             throw tooLate();
@@ -153,11 +153,12 @@ final class BulkheadPolicy implements Policy {
     }
 
     private RuntimeException queueFull() {
-        return rejection(bulkhead.waitingTaskQueue() + " wait, which is all that may; raise value or waitingTaskQueue");
+        return rejection(
+                bulkhead.waitingTaskQueue() + " are queued, which is the limit; raise value or waitingTaskQueue");
     }
 
     private RuntimeException tooLate() {
-        return rejection("none ended within " + Nanos.text(maxWaitNanos) + "; raise value or maxWait");
+        return rejection("none finished within " + Nanos.text(maxWaitNanos) + "; raise value or maxWait");
     }
 
     private RuntimeException rejection(String why) {

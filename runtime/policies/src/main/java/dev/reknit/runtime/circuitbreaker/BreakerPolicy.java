@@ -130,7 +130,7 @@ final class BreakerPolicy implements Policy {
     private static String reason(CircuitBreakerOpenException rejection) {
         return switch (rejection.state()) {
             case OPEN -> "open for another " + rejection.untilHalfOpen().toMillis() + "ms";
-            case HALF_OPEN -> "half-open, and all trials are under way";
+            case HALF_OPEN -> "half-open, and all trial calls are in progress";
             default -> "forced open";
         };
     }

@@ -5,10 +5,10 @@ import dev.reknit.runtime.Description;
 /** A circuit breaker, to be looked at and operated by JMX. */
 @Description("A circuit breaker")
 public interface CircuitBreakerMXBean {
-    @Description("How many outcomes the window has by which it decides; 0 unless it is closed")
+    @Description("Outcomes in the sliding window; 0 unless the breaker is closed")
     int getWindowCalls();
 
-    @Description("How many outcomes in the window are failures")
+    @Description("Failures in the sliding window")
     int getWindowFailures();
 
     @Description("CLOSED, OPEN, HALF_OPEN, FORCED_OPEN, FORCED_CLOSED or DISABLED")
@@ -23,21 +23,21 @@ public interface CircuitBreakerMXBean {
     @Description("Calls that were rejected")
     long getRejected();
 
-    @Description("How often it has opened of its own accord")
+    @Description("Times that the breaker has opened automatically")
     long getOpened();
 
-    @Description("How long it has been open in all, in milliseconds")
+    @Description("Total time spent open, in milliseconds")
     long getOpenMillis();
 
     @Description("Rejects all calls from now on")
     void forceOpen();
 
-    @Description("Lets all calls pass from now on, and goes on watching them")
+    @Description("Admits all calls from now on, and still records their outcomes")
     void forceClosed();
 
-    @Description("Lets all calls pass from now on, and watches none")
+    @Description("Admits all calls from now on, and records nothing")
     void disable();
 
-    @Description("Ends what was forced: closed, with an empty window")
+    @Description("Returns to the closed state with an empty window, ending any forced state")
     void reset();
 }

@@ -144,8 +144,8 @@ public final class Configuration {
                 (setting, by) -> unmatched(
                         bean.getClassLoader(),
                         setting.key(),
-                        setting + ": has no effect on " + bean.getName() + "." + target.method() + ", for " + by
-                                + " names it more closely; set " + by.key()));
+                        setting + ": has no effect on " + bean.getName() + "." + target.method() + ", because " + by
+                                + " is more specific; set " + by.key()));
     }
 
     /**

@@ -87,7 +87,7 @@ public final class Durations {
             return stripped.longValueExact();
         } catch (ArithmeticException tooLong) {
             throw new IllegalArgumentException(
-                    "too many " + unit.name() + "; allowed: as many as a long can hold", tooLong);
+                    "too many " + unit.name() + "; allowed: values that fit in a long", tooLong);
         }
     }
 }

@@ -150,7 +150,7 @@ final class Inspection {
         throw new IllegalArgumentException(type.getName() + " has no " + name
                 + (bearers.isEmpty()
                         ? ""
-                        : " of its own; those of its methods are set one by one: " + type.getName() + "/"
+                        : " at class level; configure each method instead: " + type.getName() + "/"
                                 + bearers.get(0).getName() + "/" + key.policy() + "/" + key.attribute()));
     }
 }

@@ -53,7 +53,7 @@ public record Key(String type, String method, String parameters, String policy, 
 
     /** What is read before any configuration is, and so is told by system properties alone. */
     private static final Set<String> OF_PROCESS =
-            Set.of("reknit/jmx/enabled", "reknit/metrics/exact", "reknit/threads/most");
+            Set.of("reknit/jmx/enabled", "reknit/metrics/exact", "reknit/threads/max", "reknit/threads/most");
 
     /**
      * Takes a key apart. Whether there are such a class and method is not looked at.
@@ -71,7 +71,7 @@ public record Key(String type, String method, String parameters, String policy, 
             return new Key("", "", "", "", STORE);
         }
         if (OF_PROCESS.contains(text)) {
-            throw new IllegalArgumentException("is heeded as a system property only; start Java with -D" + text + "=…");
+            throw new IllegalArgumentException("works only as a system property; start Java with -D" + text + "=…");
         }
         String[] parts = text.split("/", -1);
         if (text.startsWith(Defaults.PREFIX) || text.startsWith(Defaults.CONFIGS)) {

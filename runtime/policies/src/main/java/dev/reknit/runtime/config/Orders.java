@@ -22,7 +22,7 @@ final class Orders {
                         setting, "there is no policy " + each + Key.meantOr("; policies: ", each, policies.names()));
             }
             if (!seen.add(each)) {
-                throw new SettingException(setting, each + " stands there twice; allowed: each policy once");
+                throw new SettingException(setting, each + " is listed twice; allowed: each policy once");
             }
         }
         return order;

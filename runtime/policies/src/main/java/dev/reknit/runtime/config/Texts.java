@@ -50,7 +50,7 @@ public final class Texts {
     public static Text read(byte[] content) throws IOException {
         Text read = decode(content);
         if (read.text().indexOf(0) >= 0) {
-            throw new IOException("not UTF-8, since it has characters of code 0; save it in that encoding");
+            throw new IOException("not UTF-8, since it contains NUL characters; save it in that encoding");
         }
         return read;
     }

@@ -87,7 +87,7 @@ public final class UnreachedDurations {
     private void checkHedge(Values hedge) {
         long delay = hedge.nanos("delay", "delayUnit");
         if (hedge.real("quantile") == 0 && delay >= limitNanos) {
-            add(hedge, "delay", delay, "so there is never a second one; lower delay, or raise Timeout.value");
+            add(hedge, "delay", delay, "so no hedged attempt ever starts; lower delay, or raise Timeout.value");
         }
     }
 
@@ -99,7 +99,7 @@ public final class UnreachedDurations {
                     breaker,
                     "slowCall",
                     slow,
-                    "so none that heeds it is ever slow; lower slowCall, or raise Timeout.value");
+                    "so attempts time out before they count as slow; lower slowCall, or raise Timeout.value");
         }
     }
 
@@ -117,13 +117,13 @@ public final class UnreachedDurations {
         long most = retry.nanos("maxDuration", "durationUnit");
         long shortest = retry.nanos("delay", "delayUnit") - retry.nanos("jitter", "jitterDelayUnit");
         if (within && shortest >= limitNanos) {
-            add(retry, "delay", shortest, "so there is never a second one; lower delay, or raise Timeout.value");
+            add(retry, "delay", shortest, "so no hedged attempt ever starts; lower delay, or raise Timeout.value");
         } else if (!within && most > 0 && most <= limitNanos && retry.isForTimeouts("retryOn", "abortOn")) {
             add(
                     retry,
                     "maxDuration",
                     most,
-                    "so one that it ends is never made again; raise maxDuration, or lower Timeout.value");
+                    "so an attempt that times out is never retried; raise maxDuration, or lower Timeout.value");
         }
     }
 

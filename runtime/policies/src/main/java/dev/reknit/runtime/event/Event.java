@@ -228,7 +228,7 @@ public sealed interface Event
         @Override
         public void fields(Fields to) {
             to.put("threads", threads);
-            fix(to, "find the blocked threads in a thread dump, or raise -Dreknit/threads/most");
+            fix(to, "find the blocked threads in a thread dump, or raise -Dreknit/threads/max");
         }
     }
 

@@ -27,7 +27,11 @@ public sealed interface StoreEvent extends Event {
         public void fields(Fields to) {
             to.put("store", store);
             to.put("where", where);
-            to.put("then", inMemory ? "objects go on in memory, what they do is not saved" : "calls that need it fail");
+            to.put(
+                    "then",
+                    inMemory
+                            ? "objects continue in memory, and their changes are not saved"
+                            : "calls that need it fail");
             to.put("failure", Fields.describe(failure));
         }
     }

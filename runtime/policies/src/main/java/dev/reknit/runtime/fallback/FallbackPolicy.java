@@ -36,14 +36,16 @@ final class FallbackPolicy implements Policy {
 
     private LastKnownGood known(PlanContext context) {
         if (context.method().method().getReturnType() == void.class) {
-            throw new IllegalArgumentException("Fallback.lastKnownGood = true on "
-                    + context.method().site() + ": the method returns nothing that could be kept; take it off");
+            throw new IllegalArgumentException(
+                    "Fallback.lastKnownGood = true on " + context.method().site()
+                            + ": the method returns nothing that could be cached; remove the attribute");
         }
         DeferredResult<?> deferred = context.method().deferred();
         if (deferred != null && !deferred.givesOneValue()) {
-            throw new IllegalArgumentException("Fallback.lastKnownGood = true on "
-                    + context.method().site() + ": only the first of the values could be kept;"
-                    + " return them as one list, or name a fallbackMethod");
+            throw new IllegalArgumentException(
+                    "Fallback.lastKnownGood = true on " + context.method().site()
+                            + ": only the first of the values could be cached; return them as one list, or name a"
+                            + " fallbackMethod");
         }
         return context.state(
                 LastKnownGood.class,

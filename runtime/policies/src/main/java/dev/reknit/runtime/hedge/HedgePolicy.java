@@ -42,11 +42,11 @@ final class HedgePolicy implements Policy {
         Violation.refuseAny(numbers.violations(), "Hedge", "");
         if (context.method().annotation(Atomic.class) != null) {
             throw new IllegalArgumentException("Hedge on " + context.method().site()
-                    + ": cannot go with @Atomic, since both attempts would be kept; take one off");
+                    + ": cannot be combined with @Atomic, since both attempts would commit; remove one");
         }
         if (context.method().annotation(Checkpointed.class) != null) {
             throw new IllegalArgumentException("Hedge on " + context.method().site()
-                    + ": cannot go with @Checkpointed, where attempts on one object exclude each other; take one off");
+                    + ": cannot be combined with @Checkpointed, which serializes attempts on one object; remove one");
         }
         delayNanos = Nanos.of(hedge.delay(), hedge.delayUnit());
         asynchronous = context.method().asynchronous();

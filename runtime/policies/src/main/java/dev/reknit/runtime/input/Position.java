@@ -73,7 +73,7 @@ final class Position {
      */
     void check() throws IOException {
         if (spent) {
-            throw new IOException("an attempt that failed has read this already, and it can be read once only");
+            throw new IOException("a failed attempt has already consumed this input, and it cannot be rewound");
         }
     }
 }

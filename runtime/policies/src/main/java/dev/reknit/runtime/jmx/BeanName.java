@@ -42,7 +42,7 @@ record BeanName(String type, Map<String, String> keys) {
         try {
             return new ObjectName(DOMAIN, properties);
         } catch (MalformedObjectNameException impossible) {
-            throw new IllegalStateException(properties + " is no name of a bean", impossible);
+            throw new IllegalStateException(properties + " is not a valid MBean name", impossible);
         }
     }
 }

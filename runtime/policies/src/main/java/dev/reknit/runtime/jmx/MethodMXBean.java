@@ -7,7 +7,7 @@ import java.util.Map;
 /** A guarded method, as called on objects of a class. */
 @Description("A guarded method, as called on objects of a class")
 public interface MethodMXBean {
-    @Description("The class of the objects, by its full name")
+    @Description("Fully qualified name of the receiver's class")
     String getClassName();
 
     @Description("The method and the simple names of its parameters' types")
@@ -20,18 +20,18 @@ public interface MethodMXBean {
     boolean isGuarded();
 
     /** Calls that ended with a value; see {@link ReknitMXBean#isCountingSuccesses} for which are counted. */
-    @Description("Calls that ended with a value")
+    @Description("Calls that returned a value")
     long getReturned();
 
-    @Description("Calls that ended with an exception")
+    @Description("Calls that threw an exception")
     long getThrown();
 
-    @Description("Calls that a fallback was asked for")
+    @Description("Calls that invoked a fallback")
     long getFallbacks();
 
     @Description("Retries made")
     long getRetries();
 
-    @Description("All meters of the method by name and tags; of a histogram, how many values there are")
+    @Description("All meters of the method by name and tags; for a histogram, its count")
     Map<String, Long> getNumbers();
 }

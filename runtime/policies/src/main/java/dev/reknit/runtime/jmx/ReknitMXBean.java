@@ -4,34 +4,34 @@ import dev.reknit.runtime.Description;
 import java.util.Map;
 
 /** The program as a whole. */
-@Description("The program as a whole")
+@Description("Process-wide state of Reknit")
 public interface ReknitMXBean {
     @Description("The version of Reknit; unknown if it does not run from its jar")
     String getVersion();
 
-    @Description("How many methods are guarded, by the classes they were called on")
+    @Description("Number of guarded methods, counted once per receiver class")
     int getMethods();
 
-    @Description(
-            "All that there is, as one JSON object: methods with the values of their policies and where each was set, breakers, bulkheads, rate limits, pools and stores")
+    @Description("A JSON snapshot of methods with their policy settings and the source of each, breakers,"
+            + " bulkheads, rate limits, pools and stores")
     String getProgram();
 
     /**
      * How often methods, pools and their instances failed, by their names: failures, nanoseconds up, repairs, nanoseconds down,
      * instances of a pool, and how many of them must work, as {@link dev.reknit.runtime.reliability.Lifetimes} has them.
      */
-    @Description(
-            "How often methods, pools and their instances failed, by their names: failures, nanoseconds up, repairs, nanoseconds down, instances of a pool, and how many of them must work")
+    @Description("Failure statistics of methods, pools and instances, by name: failures, nanoseconds up,"
+            + " repairs, nanoseconds down, pool size, and required instances")
     Map<String, long[]> getLifetimes();
 
     @Description("The Lifetimes of the last 1 to 1,440 minutes")
     Map<String, long[]> lifetimesOfLast(long minutes);
 
-    @Description("How many meters can be read")
+    @Description("Number of meters")
     int getMeters();
 
-    @Description(
-            "Whether calls that succeed at once are counted, and how long attempts take is measured. Calls that fail, are retried or rejected are counted always")
+    @Description("Whether first-attempt successes are counted and attempts are timed. Failed, retried and"
+            + " rejected calls are always counted")
     boolean isCountingSuccesses();
 
     /** Has successes counted; or no longer, unless an exporter of numbers wants them. */
@@ -43,6 +43,6 @@ public interface ReknitMXBean {
      * @param number those after it; 0 for all
      * @return the number of the latest event, followed by the lines
      */
-    @Description("The latest events, one a line; they are kept from the first call on")
+    @Description("The latest events, one per line; recording starts with the first call of this operation")
     String[] eventsAfter(long number);
 }

@@ -86,7 +86,7 @@ final class LeaderOnlyPolicy implements Policy {
                     run.fail(new LockedException(
                             name(),
                             "LeaderOnly(\"" + leader.value() + "\") on " + method.site()
-                                    + ": the lead was lost while the method ran: " + lost
+                                    + ": leadership was lost while the method ran: " + lost
                                     + ". Another leader may have run at the same time",
                             run.failure()));
                 }

@@ -91,8 +91,8 @@ public final class Lease {
         }
         if (frame == null) {
             throw new IllegalStateException(
-                    "This thread is in no method with @Locked or @LeaderOnly. Ask for the token on the"
-                            + " thread that runs the method, and pass it on");
+                    "This thread is not in a method with @Locked or @LeaderOnly. Read the fencing token"
+                            + " on the thread that runs the method, and pass it on");
         }
         return frame.lease.token;
     }
@@ -206,7 +206,7 @@ public final class Lease {
     String whyLost() {
         String known = lost;
         if (known == null && !isForGood && clock.nanoTime() - untilNanos >= 0) {
-            return name + " was not renewed in time, so another program may have it";
+            return name + " was not renewed in time, so another process may hold it";
         }
         return known;
     }

@@ -66,7 +66,7 @@ public final class LeaseRegistry implements AutoCloseable {
     public synchronized void use(LeaseStore other) {
         if (store != null) {
             throw new IllegalStateException(
-                    "There is a store of leases already. Set it before the first call that needs one");
+                    "A lock store is already in use. Set it before the first call that needs one");
         }
         store = other;
         defaultLocation.closed();

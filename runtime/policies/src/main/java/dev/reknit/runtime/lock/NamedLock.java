@@ -43,7 +43,7 @@ final class NamedLock {
 
     private @Nullable Cancellable retry;
 
-    private volatile String refusal = "it is held in this program";
+    private volatile String refusal = "it is held in this process";
 
     /** An attempt that waits for the lock; completes when it has it. */
     final class Request extends CompletableFuture<@Nullable Void> {
@@ -195,7 +195,7 @@ final class NamedLock {
             askLater(first, pause);
             return;
         }
-        refusal = "it is held in this program";
+        refusal = "it is held in this process";
         long length = store.length().toNanos();
         Lease lease = new Lease(name, answer.token(), environment.clock(), before + length, length == 0);
         Renewal renewal = new Renewal(lease, store, environment);

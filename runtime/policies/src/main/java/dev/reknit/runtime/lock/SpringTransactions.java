@@ -31,7 +31,7 @@ record SpringTransactions(Method isActual, Method isSynchronized, Method registe
             }
             return isInOne;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Spring does not tell when its transaction ends", e);
+            throw new IllegalStateException("Cannot register for the completion of Spring's transaction", e);
         }
     }
 

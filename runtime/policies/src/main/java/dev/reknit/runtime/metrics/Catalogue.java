@@ -36,10 +36,7 @@ public final class Catalogue {
 
     /** {@code ft.circuitbreaker.calls.total}. */
     public static final MeterType BREAKER_CALLS = counter(
-            "ft.circuitbreaker.calls.total",
-            "Attempts by what the circuit breaker made of them",
-            "method",
-            "circuitBreakerResult");
+            "ft.circuitbreaker.calls.total", "Attempts by circuit breaker result", "method", "circuitBreakerResult");
 
     /** {@code ft.circuitbreaker.state.total}. */
     public static final MeterType BREAKER_STATE = new MeterType(
@@ -59,15 +56,15 @@ public final class Catalogue {
 
     /** {@code ft.bulkhead.calls.total}. */
     public static final MeterType BULKHEAD_CALLS = counter(
-            "ft.bulkhead.calls.total", "Attempts by whether the bulkhead let them in", "method", "bulkheadResult");
+            "ft.bulkhead.calls.total", "Attempts by whether the bulkhead accepted them", "method", "bulkheadResult");
 
     /** {@code ft.bulkhead.executionsRunning}. */
     public static final MeterType BULKHEAD_RUNNING =
-            gauge("ft.bulkhead.executionsRunning", "Attempts that run now", "method");
+            gauge("ft.bulkhead.executionsRunning", "Running attempts", "method");
 
     /** {@code ft.bulkhead.executionsWaiting}. */
     public static final MeterType BULKHEAD_WAITING =
-            gauge("ft.bulkhead.executionsWaiting", "Attempts that wait in the queue now", "method");
+            gauge("ft.bulkhead.executionsWaiting", "Queued attempts", "method");
 
     /** {@code ft.bulkhead.runningDuration}. */
     public static final MeterType BULKHEAD_RUNNING_DURATION =
@@ -80,13 +77,13 @@ public final class Catalogue {
     /** {@code ft.ratelimit.calls.total}. */
     public static final MeterType RATE_LIMIT_CALLS = counter(
             "ft.ratelimit.calls.total",
-            "Attempts by whether the rate limit let them pass",
+            "Attempts by whether the rate limit permitted them",
             "method",
             "rateLimitResult");
 
     /** {@code ft.hedge.calls.total}. */
     public static final MeterType HEDGE_CALLS =
-            counter("ft.hedge.calls.total", "Attempts by whether a second one was started beside", "method", "hedged");
+            counter("ft.hedge.calls.total", "Attempts by whether they were hedged", "method", "hedged");
 
     /** {@code ft.hedge.wins.total}. */
     public static final MeterType HEDGE_WINS =
@@ -105,19 +102,19 @@ public final class Catalogue {
 
     /** {@code ft.redundant.calls.total}. */
     public static final MeterType REDUNDANT_CALLS = counter(
-            "ft.redundant.calls.total", "Attempts by who gave the answer in the end", "method", "redundantResult");
+            "ft.redundant.calls.total", "Attempts by which instance supplied the result", "method", "redundantResult");
 
     /** {@code ft.redundant.instances}. */
     public static final MeterType INSTANCES =
-            gauge("ft.redundant.instances", "Instances by whether they get calls now", "method", "state");
+            gauge("ft.redundant.instances", "Instances by whether they are in service", "method", "state");
 
     /** {@code ft.redundant.faults.total}. */
     public static final MeterType FAULTS =
-            counter("ft.redundant.faults.total", "Calls that an instance failed, by how it did", "method", "fault");
+            counter("ft.redundant.faults.total", "Failed calls of an instance, by kind of failure", "method", "fault");
 
     /** {@code ft.redundant.failover.duration}. */
-    public static final MeterType FAILOVER_DURATION = histogram(
-            "ft.redundant.failover.duration", "How long it took until another replica could take a call", "method");
+    public static final MeterType FAILOVER_DURATION =
+            histogram("ft.redundant.failover.duration", "Time to fail over to another replica", "method");
 
     /** {@code ft.reliability.changes}. */
     public static final MeterType RELIABILITY_CHANGES = gauge(
@@ -137,17 +134,17 @@ public final class Catalogue {
 
     /** {@code ft.lock.waitingDuration}. */
     public static final MeterType LOCK_WAITING_DURATION =
-            histogram("ft.lock.waitingDuration", "How long attempts waited for the lock that they got", "method");
+            histogram("ft.lock.waitingDuration", "Time that attempts waited to acquire the lock", "method");
 
     /** {@code ft.leader.current}. */
-    public static final MeterType LEADER = gauge("ft.leader.current", "1 while this program leads", "method");
+    public static final MeterType LEADER = gauge("ft.leader.current", "1 while this process is the leader", "method");
 
     /** {@code ft.store.ended}. */
     public static final MeterType STORE_ENDED =
-            gauge("ft.store.ended", "1 if the store could not be written, so that nothing more is saved", "store");
+            gauge("ft.store.ended", "1 if the store has failed and rejects writes", "store");
 
     /** {@code ft.store.objects}. */
-    public static final MeterType STORE_OBJECTS = gauge("ft.store.objects", "Durable objects that are alive", "store");
+    public static final MeterType STORE_OBJECTS = gauge("ft.store.objects", "Live durable objects", "store");
 
     /** {@code ft.store.unavailable}. */
     public static final MeterType STORE_UNAVAILABLE =
@@ -196,19 +193,19 @@ public final class Catalogue {
             Kind.GAUGE,
             Unit.NANOSECONDS,
             List.of("store"),
-            "Age of the oldest record that the other place lacks");
+            "Age of the oldest record not yet shipped to the standby site");
 
     /** {@code ft.store.ship.behind}. */
     public static final MeterType SHIP_BEHIND =
-            gauge("ft.store.ship.behind", "Records of the log that the other place lacks", "store");
+            gauge("ft.store.ship.behind", "Journal records not yet shipped to the standby site", "store");
 
     /** {@code ft.quorum.member.up}. */
     public static final MeterType QUORUM_MEMBER_UP =
-            gauge("ft.quorum.member.up", "0 while a member of a quorum does not count", "member");
+            gauge("ft.quorum.member.up", "0 while a quorum member is unavailable", "member");
 
     /** {@code ft.atomic.calls.total}. */
     public static final MeterType ATOMIC_CALLS =
-            counter("ft.atomic.calls.total", "Atomic calls by what became of them", "method", "atomicResult");
+            counter("ft.atomic.calls.total", "Atomic calls by outcome", "method", "atomicResult");
 
     /** {@code ft.atomic.objects.total}. */
     public static final MeterType ATOMIC_OBJECTS =
@@ -216,14 +213,11 @@ public final class Catalogue {
 
     /** {@code ft.atomic.executionDuration}. */
     public static final MeterType ATOMIC_DURATION =
-            histogram("ft.atomic.executionDuration", "How long atomic calls took until they were safe", "method");
+            histogram("ft.atomic.executionDuration", "Time until atomic calls were durable", "method");
 
     /** {@code ft.atomic.waits.total}. */
-    public static final MeterType ATOMIC_WAITS = counter(
-            "ft.atomic.waits.total",
-            "Waits for objects that other calls held, by how they ended",
-            "method",
-            "waitResult");
+    public static final MeterType ATOMIC_WAITS =
+            counter("ft.atomic.waits.total", "Waits for object locks, by outcome", "method", "waitResult");
 
     /** {@code ft.atomic.waitingDuration}. */
     public static final MeterType ATOMIC_WAITING_DURATION =
@@ -232,7 +226,7 @@ public final class Catalogue {
     /** {@code ft.atomic.recovered.total}. */
     public static final MeterType ATOMIC_RECOVERED = counter(
             "ft.atomic.recovered.total",
-            "Atomic calls between stores that a crash had interrupted, by what became of them",
+            "In-doubt transactions between stores that were resolved after a crash, by outcome",
             "store",
             "recoveredResult");
 
@@ -244,11 +238,11 @@ public final class Catalogue {
     public static final MeterType CLUSTER_LEADER = gauge("ft.cluster.leader", "1 while this member leads", "store");
 
     /** {@code ft.cluster.term}. */
-    public static final MeterType CLUSTER_TERM = gauge("ft.cluster.term", "Number of the last election", "store");
+    public static final MeterType CLUSTER_TERM = gauge("ft.cluster.term", "Current Raft term", "store");
 
     /** {@code ft.cluster.lag}. */
     public static final MeterType CLUSTER_LAG =
-            gauge("ft.cluster.lag", "Entries that this member is behind the furthest", "store");
+            gauge("ft.cluster.lag", "Entries by which this member lags behind the most advanced one", "store");
 
     /** {@code ft.cluster.members}. */
     public static final MeterType CLUSTER_MEMBERS =
@@ -256,14 +250,11 @@ public final class Catalogue {
 
     /** {@code ft.cluster.stopped}. */
     public static final MeterType CLUSTER_STOPPED =
-            gauge("ft.cluster.stopped", "Objects that do not go on in this member", "store");
+            gauge("ft.cluster.stopped", "Objects that are stopped on this member", "store");
 
     /** {@code ft.cluster.calls.total}. */
-    public static final MeterType CLUSTER_CALLS = counter(
-            "ft.cluster.calls.total",
-            "Journaled calls of this member by what became of them",
-            "store",
-            "clusterResult");
+    public static final MeterType CLUSTER_CALLS =
+            counter("ft.cluster.calls.total", "Journaled calls of this member by outcome", "store", "clusterResult");
 
     /** {@code ft.cluster.elections.total}. */
     public static final MeterType CLUSTER_ELECTIONS =
@@ -279,10 +270,10 @@ public final class Catalogue {
 
     /** {@code ft.cluster.repairs.total}. */
     public static final MeterType CLUSTER_REPAIRS =
-            counter("ft.cluster.repairs.total", "Objects and folders that were made anew from the others", "store");
+            counter("ft.cluster.repairs.total", "Objects and folders that were rebuilt from other members", "store");
 
     /** {@code ft.events.total}. */
-    public static final MeterType EVENTS = counter("ft.events.total", "Events of extensions by their records", "event");
+    public static final MeterType EVENTS = counter("ft.events.total", "Events of extensions by record type", "event");
 
     private Catalogue() {}
 

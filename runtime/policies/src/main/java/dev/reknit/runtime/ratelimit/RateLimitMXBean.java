@@ -5,12 +5,12 @@ import dev.reknit.runtime.Description;
 /** A rate limit, to be looked at by JMX. */
 @Description("A rate limit")
 public interface RateLimitMXBean {
-    @Description("How many calls were let in. Exact while there are none")
+    @Description("Permitted calls; exact while no call is in progress")
     long getAccepted();
 
-    @Description("How many calls were rejected")
+    @Description("Rejected calls")
     long getRejected();
 
-    @Description("What the limit is, and how much of it is used")
+    @Description("The limit and its current usage")
     String getDescription();
 }

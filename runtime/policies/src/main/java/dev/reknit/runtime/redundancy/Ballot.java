@@ -144,7 +144,8 @@ final class Ballot {
         return new NoMajorityException(
                 what + ": " + told
                         + (lookAlike
-                                ? "; if these are the same, give them equals, or name a method in Redundant.agree"
+                                ? "; if these are equivalent, implement equals, or name a method in"
+                                        + " Redundant.agree"
                                 : ""),
                 answers);
     }

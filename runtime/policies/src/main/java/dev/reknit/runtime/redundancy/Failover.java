@@ -364,8 +364,8 @@ final class Failover {
             return new AllInstancesFailedException(
                     plan.source()
                             + (roster().size() == 0
-                                    ? " gave no instance; it must give at least one"
-                                    : " gave only drained or closed instances; resume or add one"),
+                                    ? " returned no instance; it must return at least one"
+                                    : " returned only drained or closed instances; resume or add one"),
                     List.of());
         }
         return failures.allFailed(plan.site() + ": " + target.name()

@@ -110,11 +110,11 @@ final class FieldPlan {
         Redundant redundant = configured.settings(written);
         if (redundant.alternates().length > 0) {
             throw new IllegalArgumentException(
-                    "Redundant on " + site + ": alternates is for methods; a field has from");
+                    "Redundant on " + site + ": alternates is for methods; use from on a field");
         }
         if (redundant.from().isEmpty()) {
             throw new IllegalArgumentException(
-                    "Redundant on " + site + ": from is missing; name the method or field that gives the instances");
+                    "Redundant on " + site + ": from is missing; name the method or field that supplies the instances");
         }
         Violation.refuseAny(RedundantNumbers.of(redundant).violations(), "Redundant", site.toString());
         Violation.refuseAny(
@@ -407,8 +407,8 @@ final class FieldPlan {
         if (weight >= 0 && weight < Double.POSITIVE_INFINITY) {
             return weight;
         }
-        throw new IllegalStateException("Redundant.weight on " + site + " gave " + given + " for " + member.name()
-                + "; it must give a number of 0 or more");
+        throw new IllegalStateException("Redundant.weight on " + site + " returned " + given + " for " + member.name()
+                + "; it must return a number of 0 or more");
     }
 
     Target target(Method method) {

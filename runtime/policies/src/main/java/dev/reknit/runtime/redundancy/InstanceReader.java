@@ -47,7 +47,7 @@ record InstanceReader(Source source, Class<?> type) {
         int kept = 0;
         for (int i = 0; i < all.length; i++) {
             if (!type.isInstance(all[i])) {
-                throw new IllegalStateException(source + " gave "
+                throw new IllegalStateException(source + " returned "
                         + (all[i] == null
                                 ? "null"
                                 : "an instance of " + all[i].getClass().getName()) + " at index " + i
@@ -78,7 +78,8 @@ record InstanceReader(Source source, Class<?> type) {
                 return stream.toArray();
             }
         }
-        throw new IllegalStateException(source + " gave a " + given.getClass().getName()
-                + "; it must give an Iterable, array, Stream or Supplier of one of these");
+        throw new IllegalStateException(
+                source + " returned a " + given.getClass().getName()
+                        + "; it must return an Iterable, array, Stream or Supplier of one of these");
     }
 }

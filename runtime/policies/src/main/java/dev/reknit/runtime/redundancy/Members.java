@@ -208,7 +208,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     }
 
     private IllegalStateException unread(Throwable failure) {
-        return new IllegalStateException(source + " gave no instances: " + failure, failure);
+        return new IllegalStateException(source + " returned no instances: " + failure, failure);
     }
 
     /** Starts the first read for a caller that must not block; returns null if there is no need to wait. */

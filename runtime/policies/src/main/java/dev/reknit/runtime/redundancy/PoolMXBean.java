@@ -4,16 +4,15 @@ import dev.reknit.runtime.Description;
 import java.util.List;
 
 /** A redundant field of a class, with the instances behind it in each of the class's objects. */
-@Description("A redundant field of a class, with the instances behind it in each of the class's objects")
+@Description("The pools of a @Redundant field, across all objects of its class")
 public interface PoolMXBean {
-    @Description(
-            "Each instance with its state, such as mirror-2: EJECTED for 3000 ms, 5 failures; those of one object after another")
+    @Description("Each instance with its state, such as mirror-2: EJECTED for 3000 ms, 5 failures; grouped by owner")
     List<String> getMembers();
 
-    @Description("How many instances get calls")
+    @Description("Instances in service")
     int getInUse();
 
-    @Description("How many instances get no calls for a while, or are down")
+    @Description("Instances that are ejected or down")
     int getEjected();
 
     @Description("Sends no new calls to the member with this id")

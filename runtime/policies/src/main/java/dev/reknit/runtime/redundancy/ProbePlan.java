@@ -37,8 +37,8 @@ record ProbePlan(Invoker invoker, long intervalNanos, long timeoutNanos, int ris
         }
         String place = type.getName() + "." + probes[0].getName();
         if (probes.length > 1) {
-            throw new IllegalArgumentException(
-                    "Probe on " + place + " and " + probes[1].getName() + ": an interface has one probe; take one off");
+            throw new IllegalArgumentException("Probe on " + place + " and " + probes[1].getName()
+                    + ": an interface can have only one probe; remove one");
         }
         Method method = probes[0];
         if (method.getParameterCount() > 0 || !RESULTS.contains(method.getReturnType())) {

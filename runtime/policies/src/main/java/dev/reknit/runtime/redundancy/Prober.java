@@ -173,7 +173,7 @@ final class Prober {
             return;
         }
         if (pulse.underWay.get() >= MOST_UNDER_WAY) {
-            ended(plan, record, pulse, "earlier probes do not end, though they were interrupted");
+            ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
         } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
             // Not with phi, which would take the time in the queue for silence.
             ProbeQueue.PROBES.add(() -> attempt(plan, record, pulse).runHere());

@@ -133,7 +133,7 @@ public final class RedundantField {
             Redundant written = field().getAnnotation(Redundant.class);
             if (written == null) {
                 throw new IllegalStateException(
-                        site + " has no annotation @Redundant at run time; weave the class anew");
+                        site + " has no annotation @Redundant at run time; weave the class again");
             }
             int version = GuardedField.configurationVersion();
             GuardedField configured = new GuardedField(lookup, field(), environment, true);

@@ -142,9 +142,9 @@ final class Source {
             throw new IllegalStateException(place + " threw " + checked, checked);
         }
         if (given == null) {
-            throw new IllegalStateException(place
-                    + " gave null; it must give an Iterable, array, Stream or Supplier of one of these,"
-                    + " and be set before the field is first used");
+            throw new IllegalStateException(
+                    place + " returned null; it must return an Iterable, array, Stream or Supplier of one of these, and"
+                            + " be set before the field is first used");
         }
         return given;
     }

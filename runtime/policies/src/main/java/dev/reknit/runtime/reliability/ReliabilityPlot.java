@@ -43,7 +43,7 @@ public final class ReliabilityPlot {
                 WIDTH,
                 HEIGHT));
         text(svg, LEFT, 18, "start", escaped(estimate.seen().subject()));
-        text(svg, LEFT, 36, "start", "R(t): the probability to work for the time t without a failure");
+        text(svg, LEFT, 36, "start", "R(t): the probability of running for time t without a failure");
         for (int i = 0; i <= 4; i++) {
             double share = i / 4.0;
             line(svg, share);
@@ -68,7 +68,7 @@ public final class ReliabilityPlot {
                 failures,
                 failures == 1 ? "" : "s",
                 100 * estimate.confidence(),
-                estimate.isTelling() ? "" : "; too few failures to tell more");
+                estimate.isTelling() ? "" : "; too few failures for an estimate");
     }
 
     private void append(StringBuilder svg, ToDoubleFunction<Range> bound, boolean back) {

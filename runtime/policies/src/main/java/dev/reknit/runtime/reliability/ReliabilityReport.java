@@ -42,7 +42,7 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
             few |= !estimate.isTelling();
             rows.add(row(each, estimate));
         }
-        return aligned(rows) + (few ? "* Fewer than three failures: only the bounds tell something.\n" : "");
+        return aligned(rows) + (few ? "* Fewer than three failures: only the bounds are meaningful.\n" : "");
     }
 
     private List<String> row(Lifetimes subject, Estimate estimate) {

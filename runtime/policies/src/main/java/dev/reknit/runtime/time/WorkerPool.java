@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class WorkerPool {
-    /** The system property that says how many threads a pool has at most. */
+    /** The system property that limits the threads of a pool. */
+    private static final String MAX = "reknit/threads/max";
+
+    /** An alias of {@code reknit/threads/max}. */
     public static final String MOST = "reknit/threads/most";
 
     private static final int DEFAULT_MOST = 1_000;
@@ -83,9 +86,9 @@ public final class WorkerPool {
         this.exhausted = exhausted;
     }
 
-    /** How many threads a pool of this program may have: what {@link #MOST} says, if that is 1 or more. */
+    /** Returns the configured limit on the threads of a pool, or the default if none above 0 is set. */
     public static int most() {
-        int asked = Integer.getInteger(MOST, DEFAULT_MOST);
+        int asked = Integer.getInteger(MAX, Integer.getInteger(MOST, DEFAULT_MOST));
         return asked > 0 ? asked : DEFAULT_MOST;
     }
 

@@ -61,8 +61,9 @@ final class TimeoutPolicy implements Policy {
                                 each.getParameterTypes(), method.method().getParameterTypes()));
         boolean atomic = method.annotation(Atomic.class) != null;
         if (exclusive || atomic || method.annotation(Checkpointed.class) != null) {
-            throw new IllegalArgumentException("Timeout.mode = " + mode + " on " + method.site() + ": cannot go with "
-                    + (exclusive ? "synchronized" : atomic ? "@Atomic" : "@Checkpointed") + "; use INTERRUPT");
+            throw new IllegalArgumentException(
+                    "Timeout.mode = " + mode + " on " + method.site() + ": cannot be combined with "
+                            + (exclusive ? "synchronized" : atomic ? "@Atomic" : "@Checkpointed") + "; use INTERRUPT");
         }
     }
 

@@ -138,7 +138,7 @@ class ConfigurationTest {
                         mirror + "/other/Retry/delay = \"1\" (" + world.file + ":3): " + mirror
                                 + ".other has no @Retry|",
                         mirror + "/Retry/delay = \"1\" (" + world.file + ":4): " + mirror
-                                + " has no @Retry of its own; those of its methods are set one by one: " + mirror
+                                + " has no @Retry at class level; configure each method instead: " + mirror
                                 + "/fetch/Retry/delay|",
                         mirror + "/Everything/count = \"1\" (" + world.file + ":5): " + mirror + " has no @Everything|",
                         NAME + "$Absent/fetch/Retry/delay = \"1\" (" + world.file + ":8): there is no class " + NAME
@@ -157,7 +157,7 @@ class ConfigurationTest {
         assertThat(world.told(ConfigurationEvent.Unmatched.class))
                 .containsExactly(
                         "Retry/maxRetries = \"5\" (system property): has no effect on " + NAME + "$Mirror.fetch, for "
-                                + key + " = \"2\" (" + world.file + ":1) names it more closely; set " + key + "|");
+                                + key + " = \"2\" (" + world.file + ":1) is more specific; set " + key + "|");
     }
 
     @Test
@@ -187,8 +187,8 @@ class ConfigurationTest {
         world.properties.setProperty("reknit/metrics/exact", "true");
         retries(Mirror.class);
         assertThat(world.told(ConfigurationEvent.Unmatched.class))
-                .containsExactly("reknit/jmx/enabled = \"false\" (" + world.file + ":1): is heeded as a system property"
-                        + " only; start Java with -Dreknit/jmx/enabled=…|");
+                .containsExactly("reknit/jmx/enabled = \"false\" (" + world.file
+                        + ":1): works only as a system property; start Java with -Dreknit/jmx/enabled=…|");
     }
 
     @Test

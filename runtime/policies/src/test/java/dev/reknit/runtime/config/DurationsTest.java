@@ -83,8 +83,8 @@ class DurationsTest {
 
     @Test
     void tooLong_isRefused() {
-        assertRefused("9223372036854775808", ChronoUnit.NANOS, "too many NANOS; allowed: as many as a long can hold");
-        assertRefused("1000000d", ChronoUnit.NANOS, "too many NANOS; allowed: as many as a long can hold");
+        assertRefused("9223372036854775808", ChronoUnit.NANOS, "too many NANOS; allowed: values that fit in a long");
+        assertRefused("1000000d", ChronoUnit.NANOS, "too many NANOS; allowed: values that fit in a long");
     }
 
     @ParameterizedTest

@@ -166,7 +166,7 @@ class OverridesTest {
                 "Retry",
                 place
                         + "Fallback is missing; allowed: each policy of the method once, outermost first: Fallback, Retry");
-        assertOrderRefused(key, "Retry,Fallback,Retry", place + "Retry stands there twice; allowed: each policy once");
+        assertOrderRefused(key, "Retry,Fallback,Retry", place + "Retry is listed twice; allowed: each policy once");
         assertOrderRefused(key, "Retry,Falback", place + "there is no policy Falback, was Fallback meant?");
     }
 

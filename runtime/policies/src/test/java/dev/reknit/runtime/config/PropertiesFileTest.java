@@ -80,7 +80,7 @@ class PropertiesFileTest {
     void otherEncodingThatLooksLikeUtf8_isRefused() {
         assertThatThrownBy(() -> PropertiesFile.read("reknit.properties", "a=1".getBytes(StandardCharsets.UTF_16LE)))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("not UTF-8, since it has characters of code 0; save it in that encoding");
+                .hasMessageStartingWith("not UTF-8, since it contains NUL characters; save it in that encoding");
     }
 
     @Test

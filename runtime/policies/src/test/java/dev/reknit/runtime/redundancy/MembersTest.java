@@ -83,7 +83,7 @@ class MembersTest {
         Service service = new Service(Members.ofFile(file, Responder::new));
         assertThatThrownBy(() -> service.mirror.fetch("x"))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageStartingWith(file + " gave no instances: ");
+                .hasMessageStartingWith(file + " returned no instances: ");
         Files.writeString(file, "north");
         assertThat(service.mirror.fetch("x")).isEqualTo("north");
     }

@@ -88,15 +88,16 @@ class RedundantFieldErrorsTest {
 
     @Test
     void instances_areUnusable() {
-        rejects("empty", "Redundant.from = \"none\"" + ON + "empty gave no instance; it must give at least one");
+        rejects("empty", "Redundant.from = \"none\"" + ON + "empty returned no instance; it must return at least one");
         assertThatThrownBy(() -> mirror("empty").fetch("x"))
                 .isInstanceOfSatisfying(
                         AllInstancesFailedException.class,
                         all -> assertThat(all.failures()).isEmpty());
         rejects(
                 "nothing",
-                "Redundant.from = \"unset\"" + ON + "nothing gave null; it must give an Iterable, array, Stream or"
-                        + " Supplier of one of these, and be set before the field is first used");
+                "Redundant.from = \"unset\"" + ON
+                        + "nothing returned null; it must return an Iterable, array, Stream or Supplier of one of"
+                        + " these, and be set before the field is first used");
         rejects(
                 "hole",
                 "Redundant.from = \"holes\"" + ON + "hole gave null at index 0; each must implement "
@@ -107,8 +108,9 @@ class RedundantFieldErrorsTest {
                         + " each must implement " + Mirror.class.getName());
         rejects(
                 "number",
-                "Redundant.from = \"numbers\"" + ON + "number gave a [I; it must give an Iterable, array, Stream or"
-                        + " Supplier of one of these");
+                "Redundant.from = \"numbers\"" + ON
+                        + "number returned a [I; it must return an Iterable, array, Stream or Supplier of one of"
+                        + " these");
     }
 
     @Test
@@ -137,7 +139,7 @@ class RedundantFieldErrorsTest {
                         + " field nowhere in " + Wrong.class.getName() + " or a superclass");
         rejects(
                 "missing",
-                "Redundant" + ON + "missing: from is missing; name the method or field that gives the instances");
+                "Redundant" + ON + "missing: from is missing; name the method or field that supplies the instances");
         rejects(
                 "shared",
                 "Redundant.from = \"none\"" + ON + "shared: the annotated field is static, so none must be static"
@@ -155,8 +157,8 @@ class RedundantFieldErrorsTest {
         rejects("maxEjectedPercent", "Redundant.maxEjectedPercent = 101" + ON + "maxEjectedPercent; allowed: 0 to 100");
         rejects(
                 "plain",
-                "RedundantFieldErrorsTest$Wrong.plain has no annotation @Redundant at run time;"
-                        + " weave the class anew");
+                "RedundantFieldErrorsTest$Wrong.plain has no annotation @Redundant at run time; weave the"
+                        + " class again");
     }
 
     @Test

@@ -103,7 +103,7 @@ class EstimateTest {
         assertThat(document.getElementsByTagName("path").getLength()).isEqualTo(2);
         assertThat(document.getElementsByTagName("text").item(0).getTextContent())
                 .startsWith("Map<a>.b");
-        assertThat(svg).contains("too few failures to tell more");
+        assertThat(svg).contains("too few failures for an estimate");
     }
 
     @Test

@@ -35,16 +35,16 @@ class TimeoutPolicyTest {
     void abandonOfCheckpointed_isRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> policy("restored"))
-                .withMessage("Timeout.mode = ABANDON on TimeoutPolicyTest.restored(): cannot go with @Checkpointed;"
-                        + " use INTERRUPT");
+                .withMessage("Timeout.mode = ABANDON on TimeoutPolicyTest.restored(): cannot be combined with"
+                        + " @Checkpointed; use INTERRUPT");
     }
 
     @Test
     void abandonOfSynchronized_isRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> policy("exclusive"))
-                .withMessage("Timeout.mode = ABANDON on TimeoutPolicyTest.exclusive(): cannot go with synchronized;"
-                        + " use INTERRUPT");
+                .withMessage("Timeout.mode = ABANDON on TimeoutPolicyTest.exclusive(): cannot be combined with"
+                        + " synchronized; use INTERRUPT");
     }
 
     @Test

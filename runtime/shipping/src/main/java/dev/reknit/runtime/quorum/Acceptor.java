@@ -66,7 +66,7 @@ final class Acceptor {
         }
         if (!isMember) {
             return Reply.stranger(
-                    roll, "it is missing or was emptied; bring it back, or admit it anew: reknit quorum admit");
+                    roll, "it is missing or was emptied; bring it back, or admit it again: reknit quorum admit");
         }
         return request.step() == Step.DESCRIBE ? Reply.of(Verdict.GRANTED, roll) : onRegister(request, stored);
     }
@@ -79,7 +79,7 @@ final class Acceptor {
         }
         byte[] bytes = store.read(cell);
         if (bytes == null) {
-            return Reply.failed("it has lost a register; empty it, and admit it anew: reknit quorum admit");
+            return Reply.failed("it has lost a register; empty it, and admit it again: reknit quorum admit");
         }
         Register register = Register.of(bytes);
         long now = store.millis();

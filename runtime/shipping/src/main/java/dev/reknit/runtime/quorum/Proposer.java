@@ -168,8 +168,8 @@ final class Proposer {
                     return each;
                 }
                 if (value.mayHaveForgotten(each)) {
-                    throw new QuorumException("so many others changed " + name
-                            + " meanwhile that nobody can tell whether this change was made; read it");
+                    throw new QuorumException("too many concurrent changes of " + name
+                            + " leave it unknown whether this change was applied; read it");
                 }
             }
             return null;
@@ -210,7 +210,7 @@ final class Proposer {
                                 .toList();
                     }
                     if (isOvertaken(replies.values())) {
-                        throw new Setback("others kept changing the same thing in the quorum; try again");
+                        throw new Setback("other processes kept changing the same register of the quorum; try again");
                     }
                     askOtherSeeds(members);
                     throw new Setback("the quorum has no majority. " + Rounds.troubles(replies));

@@ -66,7 +66,7 @@ public final class Quorum implements AutoCloseable {
 
     private Quorum(List<String> members, Duration patience, @Nullable ClassLoader loader) {
         if (patience.toMillis() < 1) {
-            throw new IllegalArgumentException("patience = " + patience + "; allowed: 1 ms or more");
+            throw new IllegalArgumentException("timeout = " + patience + "; allowed: 1 ms or more");
         }
         network = new StoreNetwork(loader, patience.toNanos() / 2);
         seeds = members.stream().map(network::introduce).toList();

@@ -64,7 +64,7 @@ final class Reconfiguration {
         return current().thenCompose(now -> {
             for (String each : removed) {
                 if (!now.places().contains(each)) {
-                    throw new QuorumException(each + " is no member; there are: " + String.join(", ", now.places()));
+                    throw new QuorumException(each + " is not a member; there are: " + String.join(", ", now.places()));
                 }
             }
             return finish(now).thenCompose(settled -> change(settled, admitted, removed));
@@ -101,7 +101,7 @@ final class Reconfiguration {
         }
         if (Set.copyOf(members.values()).size() < members.size()) {
             throw new QuorumException("two of " + String.join(", ", members.keySet())
-                    + " are the same store, or copies of one; name stores of their own");
+                    + " are the same store, or copies of one; name separate stores");
         }
         return members;
     }

@@ -57,7 +57,7 @@ final class StoreNetwork implements Network, AutoCloseable {
         String text = address.strip();
         if (text.isEmpty()) {
             throw new IllegalArgumentException(
-                    "a member has no address; allowed: folders and urls of databases, with commas between");
+                    "a member has no address; allowed: a comma-separated list of folders and database URLs");
         }
         Location location = Locations.parse(text);
         return location instanceof Location.Local folder

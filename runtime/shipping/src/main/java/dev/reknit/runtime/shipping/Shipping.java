@@ -379,8 +379,8 @@ final class Shipping implements ShippingListener {
 
     private StoreFailedException ended(String why) {
         return new StoreFailedException(
-                "The store in " + store + " has ended: " + why
-                        + ". All that it acknowledged is in it; fix the cause, then open it again.",
+                "The store in " + store + " rejects writes: " + why
+                        + ". It contains every acknowledged call; fix the cause, then open it again.",
                 trouble);
     }
 

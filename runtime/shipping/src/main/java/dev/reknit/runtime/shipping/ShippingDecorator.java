@@ -92,7 +92,8 @@ public final class ShippingDecorator implements StoreDecorator {
         if (own.choice("onFailure", OnFailure.FAIL) != OnFailure.FAIL) {
             throw settings.refused(
                     ShippingSettings.TO,
-                    "with onFailure = memory, objects would go on after a take-over; leave one of them out");
+                    "with onFailure = memory, objects would keep running after a takeover; remove one of"
+                            + " the settings");
         }
         ShippingSettings shipping = ShippingSettings.of(settings, own);
         Site site = site(settings);
@@ -111,7 +112,8 @@ public final class ShippingDecorator implements StoreDecorator {
         if (settings != null) {
             throw settings.refused(
                     ShippingSettings.TO,
-                    "a store of several processes is not shipped; replicate its database, or have a member of its cluster at the other place");
+                    "a store of several processes is not shipped; replicate its database, or have a"
+                            + " member of its cluster at the standby site");
         }
     }
 
@@ -138,7 +140,7 @@ public final class ShippingDecorator implements StoreDecorator {
             if (!settings.text(each, "").isEmpty()) {
                 String prefix = "reknit.store." + own.name() + ".ship.";
                 throw new IllegalArgumentException(
-                        prefix + each + " is set, but nothing is shipped; say where to: " + prefix + "to");
+                        prefix + each + " is set, but nothing is shipped; set " + prefix + "to");
             }
         }
         return null;

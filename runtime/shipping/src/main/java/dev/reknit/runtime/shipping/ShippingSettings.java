@@ -32,6 +32,7 @@ record ShippingSettings(
 
     private static final String EVERY = "every";
     private static final String MAX_LOSS = "maxLoss";
+    private static final String TIMEOUT = "timeout";
     private static final String PATIENCE = "patience";
     private static final String LEASE = "lease";
     private static final String GRACE = "grace";
@@ -40,7 +41,7 @@ record ShippingSettings(
     private static final Duration LONGEST = Duration.ofHours(24);
 
     static final Set<String> WORDS =
-            Set.of(TO, EVERY, MAX_LOSS, PATIENCE, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
+            Set.of(TO, EVERY, MAX_LOSS, TIMEOUT, PATIENCE, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
 
     static ShippingSettings of(StoreSettings settings, StoreSettings store) {
         String backups = store.textOfPart("backup.to");
@@ -56,7 +57,12 @@ record ShippingSettings(
         return new ShippingSettings(
                 within(settings, EVERY, Duration.ofSeconds(1), Duration.ofMillis(1), LONGEST),
                 maxLoss,
-                within(settings, PATIENCE, Duration.ofSeconds(30), Duration.ofSeconds(1), LONGEST),
+                within(
+                        settings,
+                        settings.nameOrAlias(TIMEOUT, PATIENCE),
+                        Duration.ofSeconds(30),
+                        Duration.ofSeconds(1),
+                        LONGEST),
                 members.isEmpty() ? Terms.Guard.NONE : new Terms.Guard(members, lease),
                 !backups.isEmpty() && Locations.parse(backups) instanceof Location.Local local ? local.path() : null,
                 within(settings, GRACE, LONGEST, Duration.ZERO, Duration.ofDays(365)),

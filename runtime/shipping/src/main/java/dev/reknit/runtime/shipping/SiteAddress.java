@@ -44,8 +44,8 @@ public record SiteAddress(URI uri, Map<String, String> parameters) {
         try {
             uri = new URI(text);
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("the address is no url: " + e.getReason() + " at character "
-                    + e.getIndex() + "; write a blank as %20");
+            throw new IllegalArgumentException("the address is not a URL: " + e.getReason() + " at character "
+                    + e.getIndex() + "; write a space as %20");
         }
         if (uri.getAuthority() == null) {
             throw new IllegalArgumentException(

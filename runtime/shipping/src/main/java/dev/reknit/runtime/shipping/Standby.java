@@ -255,7 +255,7 @@ public final class Standby implements AutoCloseable {
         adopt(term, ObjectName.STORE, last);
         Term next = terms.read(term.token() + 1);
         if (next != null) {
-            throw new IOException(next.holder() + " has taken over at the same time; go on there");
+            throw new IOException(next.holder() + " has taken over at the same time; continue there");
         }
         terms.cut(term.token(), last.position());
     }
@@ -321,10 +321,10 @@ public final class Standby implements AutoCloseable {
      * @param first the folder of the store at the first place, which may be in use
      */
     public long reach(Folder first) {
-        return attempt("read how far " + first + " has come", () -> {
+        return attempt("read the position of " + first, () -> {
             Ticket ticket = Ticket.in(first);
             if (!ticket.owns(terms.read(ticket.token()))) {
-                throw new IOException("that store was not shipped there; name the place that its ship.to names");
+                throw new IOException("that store was not shipped there; name the site that its ship.to names");
             }
             long cut = terms.cutAfter(ticket.token());
             return cut >= 0 ? cut : shipped(store.latest()).position();
@@ -380,7 +380,7 @@ public final class Standby implements AutoCloseable {
 
     private static <T> T shipped(@Nullable T found) throws IOException {
         if (found == null) {
-            throw new IOException("no store was shipped there; name the place that reknit.store.<name>.ship.to names");
+            throw new IOException("no store was shipped there; name the site that reknit.store.<name>.ship.to names");
         }
         return found;
     }

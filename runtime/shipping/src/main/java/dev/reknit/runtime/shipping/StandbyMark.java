@@ -31,7 +31,7 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
         }
         if (!isUnused(folder)) {
             throw new IOException("there is something in " + folder
-                    + " that is no standby's; name a folder that is empty, or not there yet");
+                    + " that does not belong to a standby; name a new or empty folder");
         }
         return new StandbyMark(0, 0, 0, false, 0);
     }

@@ -44,7 +44,8 @@ public final class StandbyStoreProvider implements StoreProvider {
         StoreSettings ship = ShippingDecorator.settings(settings);
         if (ship == null) {
             throw settings.refused(
-                    "type", "say where the store is shipped to: reknit.store." + settings.name() + ".ship.to");
+                    "type",
+                    "specify the site that the store is shipped to: reknit.store." + settings.name() + ".ship.to");
         }
         KeyProvider keys = FolderStoreSettings.of(settings).keys();
         try (Standby standby = new Standby(ShippingDecorator.site(ship), settings.loader())) {
@@ -114,7 +115,8 @@ public final class StandbyStoreProvider implements StoreProvider {
         public StoreFailedException failure() {
             return new StoreFailedException(
                     "The store in " + folder
-                            + " is a standby, and is only read. Make the call at the first place, or take over: reknit takeover",
+                            + " is a standby, and is read-only. Make the call at the primary site, or take over:"
+                            + " reknit takeover",
                     null);
         }
 

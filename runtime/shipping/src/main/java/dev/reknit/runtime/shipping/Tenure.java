@@ -24,7 +24,7 @@ final class Tenure {
     private static final String REFILL = "refill";
 
     static final String GONE =
-            "what was shipped is gone; mount it, or if it is lost, put an empty file named " + REFILL + " there";
+            "the shipped data is gone; mount it, or if it is lost, put an empty file named " + REFILL + " there";
 
     /** A holder without a heartbeat object that has shipped nothing for so long is not waited for. */
     private static final Duration LONG_AGO = Duration.ofMinutes(10);
@@ -124,7 +124,7 @@ final class Tenure {
         Manifest there = download.latestIfWhole(reportedByTheUpload -> {});
         long position = Math.max(there == null ? 0 : there.position(), beat == null ? 0 : beat.position());
         if (position > ticket().resumedAt()) {
-            throw notOurs("its log goes up to position " + position + ", and this is an older copy, of position "
+            throw notOurs("its journal goes up to position " + position + ", and this is an older copy, of position "
                     + ticket().resumedAt());
         }
         if (last.isLost()
@@ -228,10 +228,10 @@ final class Tenure {
     }
 
     private StoreFailedException takenOver(Term by) {
-        String why = "The store in " + folder + " has ended: " + by.holder()
-                + (by.isTakeover() ? " has taken over" : ", of which this is an older copy, has gone on")
+        String why = "The store in " + folder + " rejects writes: " + by.holder()
+                + (by.isTakeover() ? " has taken over" : ", of which this is an older copy, has advanced")
                 + ", with token " + by.token()
-                + ". What was acknowledged here and is not there stays in this store; list it: reknit stranded "
+                + ". Acknowledged calls that were not shipped stay in this store; list them: reknit stranded "
                 + quoted(folder) + " " + quoted(site);
         try {
             note(known -> known.ended(why));

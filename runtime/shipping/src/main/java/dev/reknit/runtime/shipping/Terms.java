@@ -128,8 +128,8 @@ final class Terms {
             return false;
         }
         if (site.create(TERM + term.token, term.bytes())) {
-            throw new IOException(
-                    "it replaces objects that it was told to keep, so two places could take over; use a server with conditional writes");
+            throw new IOException("it overwrites objects despite a conditional write, so two sites could take over;"
+                    + " use a server with conditional writes");
         }
         return true;
     }

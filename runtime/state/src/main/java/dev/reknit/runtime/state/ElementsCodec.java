@@ -67,8 +67,9 @@ final class ElementsCodec<T> extends Codec<T, @Nullable Object[]> {
         return new ElementsCodec<>(
                 Collection::toArray,
                 (view, saved) -> {
-                    throw new IllegalStateException("it shows a collection that is reachable in no other way and "
-                            + "was changed; keep that collection in a field as well");
+                    throw new IllegalStateException(
+                            "it is a view of a collection that was changed and is reachable in no other way;"
+                                    + " keep that collection in a field as well");
                 },
                 Asks.SOURCE);
     }

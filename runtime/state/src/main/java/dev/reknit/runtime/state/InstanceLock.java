@@ -88,7 +88,7 @@ public final class InstanceLock extends ReentrantLock {
         }
         if (!await(true)) {
             throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
-                    + ", which has not ended in time. Try again when it has, or raise its @Atomic(lockTimeout)");
+                    + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
         }
         try {
             refusal = why;
@@ -313,7 +313,7 @@ public final class InstanceLock extends ReentrantLock {
                     interrupted = true;
                 }
                 if (breaksDeadlock) {
-                    waiter.check("release or delete the object after you have let go of that lock");
+                    waiter.check("release or delete the object after you have released that lock");
                 }
             }
         } finally {

@@ -186,8 +186,8 @@ final class LockWait {
         if (!circle.isEmpty()) {
             throw new CheckpointDeadlockException(
                     site + " waits for " + name() + ", which is held by " + String.join("; ", circle)
-                            + ". None of them would ever go on, so this call is not made; call checkpointed methods of"
-                            + " several objects in one order everywhere, or let @Retry make the outer call again");
+                            + ". This is a deadlock, so the call is rejected; call checkpointed methods of several"
+                            + " objects in a consistent order, or put @Retry on the outer call");
         }
     }
 
@@ -237,10 +237,11 @@ final class LockWait {
         HeldLocks holds = lock.holder();
         String by =
                 owner == null ? "" : ", which is held by " + describe(owner) + (holds == null ? "" : ", in " + holds);
-        return new LockTimeoutException(site + " has waited " + Nanos.text(now - began) + " for " + name() + by
-                + ". This call is not made; "
-                + (unit == null
-                        ? "if that @Atomic method waits for this thread, have it wait before or after; if it needs the time, raise its lockTimeout"
-                        : "let @Retry make the atomic method again, or raise its @Atomic(lockTimeout)"));
+        return new LockTimeoutException(
+                site + " has waited " + Nanos.text(now - began) + " for " + name() + by + ". The call is rejected; "
+                        + (unit == null
+                                ? "if that @Atomic method waits for this thread, move the wait out of it; if it"
+                                        + " needs the time, raise its lockTimeout"
+                                : "put @Retry on the atomic method, or raise its @Atomic(lockTimeout)"));
     }
 }

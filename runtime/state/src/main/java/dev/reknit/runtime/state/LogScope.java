@@ -135,8 +135,8 @@ final class LogScope extends Scope {
         if (log.depth() > 0) {
             CheckpointPlan around = Objects.requireNonNull(log.scope(log.depth() - 1).plan);
             throw new RefusedCallException(plan.site() + " is @Atomic and called by " + around.site()
-                    + ", which is not: if that failed, it would take back what is decided. Make that method @Atomic, too, or call this one"
-                    + " from outside");
+                    + ", which is not: its rollback would undo a committed transaction. Make that method @Atomic,"
+                    + " too, or call this one from outside");
         }
     }
 
@@ -483,7 +483,7 @@ final class LogScope extends Scope {
         String why = lock == null ? null : lock.refusal();
         if (why != null && !undone && log.mark() != referencesBefore && isChanged()) {
             CheckpointPlan called = Objects.requireNonNull(plan);
-            IllegalStateException refused = new IllegalStateException(called.site() + " was taken back: " + why);
+            IllegalStateException refused = new IllegalStateException(called.site() + " was rolled back: " + why);
             try {
                 restore(called, refused);
             } finally {

@@ -79,7 +79,8 @@ final class MapCodec extends Codec<Map<@Nullable Object, @Nullable Object>, MapC
     void write(Map<@Nullable Object, @Nullable Object> map, Entries saved) {
         if (!writable) {
             throw new IllegalStateException(
-                    "it shows a map that is reachable in no other way and was changed; keep that map in a field as well");
+                    "it is a view of a map that was changed and is reachable in no other way; keep that"
+                            + " map in a field as well");
         }
         map.clear();
         Refill refill = new Refill();

@@ -41,8 +41,8 @@ public record RandomPosition(long seed, boolean waits, int steps) {
     public static RandomPosition of(Random random) {
         if (random.getClass() != Random.class) {
             throw new StateCaptureException(
-                    "The state has a " + random.getClass().getName() + ", whose sequence cannot be set back; allowed:"
-                            + " java.util.Random itself",
+                    "The state has a " + random.getClass().getName()
+                            + ", whose sequence cannot be rewound; allowed: java.util.Random itself",
                     null);
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -70,9 +70,9 @@ public record RandomPosition(long seed, boolean waits, int steps) {
             at = back(at);
         }
         throw new StateCaptureException(
-                "The state has a java.util.Random of which nextGaussian was called an odd number of times, and other"
-                        + " methods some millions of times since; call nextGaussian once more, or use another Random for"
-                        + " it",
+                "The state has a java.util.Random that cannot be rewound: an odd number of nextGaussian"
+                        + " calls was followed by millions of other calls; call nextGaussian once more, or use a"
+                        + " separate Random for it",
                 null);
     }
 

@@ -25,7 +25,7 @@ record RestoreFailure(
      * @param cause what that threw; null if the part took what was saved and does not hold it
      */
     static RestoreFailure of(ObjectPath place, @Nullable Throwable cause) {
-        String reason = cause == null ? "it does not keep the elements that it had" : cause.toString();
+        String reason = cause == null ? "it does not accept its former elements" : cause.toString();
         return new RestoreFailure(place, reason, cause, false);
     }
 

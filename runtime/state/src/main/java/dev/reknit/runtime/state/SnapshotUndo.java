@@ -35,6 +35,6 @@ final class SnapshotUndo extends Undo {
 
     @Override
     public String toString() {
-        return "what was copied";
+        return "the copied state";
     }
 }

@@ -14,7 +14,7 @@ final class TypeRules {
     private static final Map<String, Rule> RULES = new HashMap<>();
 
     private static final Rule UNHEARD_OF =
-            new Rule(Kind.REFUSED, Reach.EXACT, "a class of the JDK whose state cannot be read and set", null);
+            new Rule(Kind.REFUSED, Reach.EXACT, "a JDK class whose state is inaccessible", null);
 
     /** For which other types than the named one a rule is. */
     enum Reach {
@@ -91,7 +91,7 @@ final class TypeRules {
     }
 
     static {
-        refuse(Reach.ALL, "which is running code and has no way back", """
+        refuse(Reach.ALL, "which is running code and cannot be rolled back", """
             java.lang.Thread java.lang.ThreadGroup java.lang.Process java.util.Timer java.util.TimerTask
             """);
         refuse(Reach.ALL, "whose progress other threads have seen", """
@@ -107,8 +107,8 @@ final class TypeRules {
         refuse(Reach.JDK, "which has a position that cannot be set", """
             java.util.Iterator java.util.Enumeration java.util.Spliterator java.util.random.RandomGenerator
             """);
-        refuse(Reach.ALL, "whose sequence cannot be set back", "java.util.SplittableRandom");
-        refuse(Reach.ALL, "which is connected to something outside", """
+        refuse(Reach.ALL, "whose sequence cannot be rewound", "java.util.SplittableRandom");
+        refuse(Reach.ALL, "which holds an external resource", """
             java.net.Socket java.net.ServerSocket java.net.DatagramSocket java.net.URLConnection
             java.net.http.WebSocket java.nio.channels.Channel java.nio.channels.Selector
             java.nio.channels.FileLock java.nio.file.WatchService

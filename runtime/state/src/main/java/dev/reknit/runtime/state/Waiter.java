@@ -53,7 +53,7 @@ public final class Waiter implements AutoCloseable {
         List<String> circle = lastingCircle();
         if (!circle.isEmpty()) {
             throw new CheckpointDeadlockException("This thread " + doing.get() + ", and so for "
-                    + String.join("; ", circle) + ", which this thread holds. None of them would ever go on; " + cure);
+                    + String.join("; ", circle) + ", which this thread holds. This is a deadlock; " + cure);
         }
     }
 

@@ -54,8 +54,9 @@ class ClosedModuleTest {
 
         assertThatThrownBy(() -> Snapshots.of(new Object[] {closed}))
                 .isInstanceOf(StateCaptureException.class)
-                .hasMessageStartingWith("Object[][0] cannot be captured: it is a p.Closed, whose package is not open;"
-                        + " module closed.one must say \"opens p\"");
+                .hasMessageStartingWith(
+                        "Object[][0] cannot be captured: it is a p.Closed, whose package is not open; module"
+                                + " closed.one must declare \"opens p\"");
     }
 
     @Test

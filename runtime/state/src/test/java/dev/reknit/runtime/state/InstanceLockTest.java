@@ -62,7 +62,7 @@ class InstanceLockTest {
                 .isInstanceOf(CheckpointDeadlockException.class)
                 .hasMessageContaining("one() waits for StringBuffer@")
                 .hasMessageContaining("which in InstanceLockTest.other() waits for StringBuilder@")
-                .hasMessageContaining("in one order");
+                .hasMessageContaining("in a consistent order");
 
         assertThat(ofSecond.isHeldByCurrentThread()).isFalse();
         ofFirst.leave(0);

@@ -56,7 +56,7 @@ class KeeperScopesTest {
     private static void takenBack(Woven on, Runnable body) {
         Scope scope = Woven.GATE.open(on, null);
         body.run();
-        scope.failed(new IllegalStateException("taken back"));
+        scope.failed(new IllegalStateException("rolled back"));
     }
 
     private record Case(Marked object, Runnable change) {}

@@ -91,9 +91,9 @@ class LockWaitTest {
             call(account, () -> call(account, () -> account.number(5)));
             assertThatThrownBy(() -> call(account, () -> {
                         account.number(7);
-                        throw new IllegalStateException("taken back");
+                        throw new IllegalStateException("rolled back");
                     }))
-                    .hasMessage("taken back");
+                    .hasMessage("rolled back");
             assertThat(account.number()).isEqualTo(5);
         }
         if (fails) {

@@ -394,7 +394,7 @@ class SnapshotGraphTest {
         assertThatThrownBy(() -> Snapshots.of(node))
                 .hasMessageStartingWith(
                         "Node.next.any[1][\"key\"] cannot be captured: it is a java.util.SplittableRandom, whose"
-                                + " sequence cannot be set back");
+                                + " sequence cannot be rewound");
 
         node.next.any = new HashMap<>(Map.of(new Thread(), 1));
         assertThatThrownBy(() -> Snapshots.of(node)).hasMessageStartingWith("Node.next.any.key(Thread) cannot");
@@ -405,7 +405,7 @@ class SnapshotGraphTest {
                         + ", which has a position in data");
 
         node.next.any = new java.util.zip.CRC32();
-        assertThatThrownBy(() -> Snapshots.of(node)).hasMessageContaining("a class of the JDK whose state");
+        assertThatThrownBy(() -> Snapshots.of(node)).hasMessageContaining("a JDK class whose state");
 
         node.next.any = java.nio.ByteBuffer.allocateDirect(1);
         assertThatThrownBy(() -> Snapshots.of(node)).hasMessageContaining("a buffer without an array");

@@ -74,7 +74,7 @@ class UnsavedTest {
                 .hasMessageMatching(
                         ".*Woven\\.call\\(\\): the state is restored; may have changed and cannot be restored:"
                                 + " ListN?(12)?\\[0\\] \\(it is a java\\.util\\.SplittableRandom, whose sequence cannot be"
-                                + " set back\\)");
+                                + " rewound\\)");
     }
 
     /** A list that cannot be read. */

@@ -21,7 +21,7 @@ final class Advice {
             return told + ". Free some space there";
         }
         if (known.contains("input/output error")) {
-            return told + ". The device fails: look into the log of the system before you trust it";
+            return told + ". The device is failing: check the system log before you use it again";
         }
         if (known.contains("read-only")) {
             return told + ". Remount the file system for writing; many go read-only after an error of the device";
@@ -30,9 +30,8 @@ final class Advice {
             return told + ". Permission denied: give the user of this process read and write access to it";
         }
         if (failure instanceof NoSuchFileException) {
-            return told
-                    + ". Something that was there has been deleted, or the file system is gone: put it back, or give the store"
-                    + " another folder";
+            return told + ". A file or folder has been deleted, or the file system is gone: restore it, or give the"
+                    + " store another folder";
         }
         return told;
     }
@@ -45,7 +44,7 @@ final class Advice {
                 || known.contains("permission denied");
         return on(failure)
                 + (isClosed
-                        ? ". Or give the store a folder that can be written, in a container one on a volume:"
+                        ? ". Or give the store a writable folder (in a container, on a volume):"
                                 + " reknit.store.<name>.folder"
                         : "");
     }

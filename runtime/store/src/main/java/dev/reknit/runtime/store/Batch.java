@@ -92,8 +92,9 @@ final class Batch {
         int length = buffer.position() - start;
         if (length < 0 || buffer.limit() != buffer.capacity()) {
             buffer.limit(buffer.capacity());
-            throw new IllegalStateException("The writer of a record has moved the buffer's position or limit before "
-                    + "where it began; it may only put.");
+            throw new IllegalStateException(
+                    "The writer of a record has moved the buffer's position or limit before the record's start;"
+                            + " it may only append.");
         }
         if (length > maxRecordBytes) {
             throw tooLong(length + " bytes");

@@ -50,7 +50,7 @@ final class Contents {
                                     | Frame.COMPRESSED
                                     | (header.kind() == FileHeader.Kind.PACK ? Frame.ZSTANDARD : 0)))
                     != 0) {
-                throw new DataFormatException("there is no form " + form + " of data");
+                throw new DataFormatException("unknown data encoding " + form);
             }
             ByteBuffer decrypted = (form & Frame.ENCRYPTED) == 0 ? data : decrypt(number, type, form, data);
             return form == Frame.ENCRYPTED ? decrypted : expand(decrypted, form);
@@ -85,7 +85,7 @@ final class Contents {
             inflater.setInput(data);
             int got = inflater.inflate(expanded, 0, length);
             if (got != length || inflater.getRemaining() > 0 || length > 0 && !isAtEnd(inflater)) {
-                throw new DataFormatException("it does not expand to the length that it had");
+                throw new DataFormatException("it does not decompress to its original length");
             }
         } finally {
             inflater.end();

@@ -55,7 +55,7 @@ final class FileCipher {
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
-            throw new StoreException("This Java cannot encrypt by AES/GCM: " + e.getMessage() + ".", e);
+            throw new StoreException("This JVM cannot encrypt with AES/GCM: " + e.getMessage() + ".", e);
         }
     }
 

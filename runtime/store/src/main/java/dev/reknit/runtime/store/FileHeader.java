@@ -140,7 +140,7 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
 
     private static @Nullable String flaw(ByteBuffer bytes, Kind kind, long number) {
         if (bytes.getLong(0) == UnfinishedRestore.MAGIC) {
-            return "a restore into this store has not come to its end; run it again, with --replace";
+            return "a restore into this store was interrupted; run it again, with --replace";
         }
         if (bytes.getInt(CHECKSUM) != checksum(bytes)) {
             return "the header's checksum is wrong";

@@ -124,9 +124,8 @@ final class FolderLock {
         if (!text.equals(written)) {
             throw new IOException("the folder is open in another process now, "
                     + FolderHolder.parse(StandardCharsets.UTF_8.decode(text).toString())
-                            .process()
-                    + ". This one had lost its lock, as it does by reading the file " + NAME
-                    + ", for a copy of the folder perhaps. Let only one of them run");
+                            .process() + ". This process had lost its lock, which happens if it reads the file " + NAME
+                    + ", for example to copy the folder. Run only one of them");
         }
     }
 

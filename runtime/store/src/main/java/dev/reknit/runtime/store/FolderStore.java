@@ -87,8 +87,8 @@ public final class FolderStore implements Store {
     /** Nothing is written to a store before all that it builds on is safe in its log, so no crash explains that. */
     static void check(Folder folder, @Nullable Snapshot newest, long last) {
         if (newest != null && newest.position() > last) {
-            String text = "it is of position " + newest.position() + ", and the log ends at " + last
-                    + ": files of the log are missing, or are older than this one";
+            String text = "it is at position " + newest.position() + ", and the journal ends at " + last
+                    + ": journal segments are missing, or are older than this file";
             throw new StoreCorruptException(folder.toString(), Flaw.damaged(newest.file(), 0, text));
         }
     }

@@ -60,7 +60,8 @@ public final class FolderStoreProvider implements StoreProvider {
             throw settings.refused(
                     FOLDER,
                     "The objects of store " + settings.name() + " are in a cluster, of which " + members[0]
-                            + " is a member; alone, this program would have an old state or none. Set type, members and member again, or restore a backup of the cluster to another folder");
+                            + " is a member; alone, this process would have stale state or none. Set type, members"
+                            + " and member again, or restore a backup of the cluster to another folder");
         }
     }
 

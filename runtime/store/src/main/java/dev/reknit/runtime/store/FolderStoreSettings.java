@@ -54,16 +54,16 @@ public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, b
         if (file != null) {
             return KeyRing.ofFile(file);
         }
-        if (text.startsWith("variable:")) {
-            return KeyRing.ofVariable(text.substring("variable:".length()));
+        if (text.startsWith("env:") || text.startsWith("variable:")) {
+            return KeyRing.ofVariable(text.substring(text.indexOf(':') + 1));
         }
         return settings.service(KeyProvider.class).stream()
                 .filter(each -> each.getClass().getName().equals(text))
                 .findFirst()
                 .orElseThrow(() -> settings.refused(
                         ENCRYPTION,
-                        "allowed: none, file:<key file>, variable:<environment variable>, or the class of a KeyProvider that is"
-                                + " listed in META-INF/services"));
+                        "allowed: none, file:<key file>, env:<environment variable>, or the class of a"
+                                + " KeyProvider that is listed in META-INF/services"));
     }
 
     /** The same with another log. */

@@ -131,7 +131,7 @@ final class Frames {
                         file,
                         nextOffset,
                         "the last write was torn: " + (dirty - nextOffset) + " bytes from record " + nextSequence
-                                + " on, which nobody was told was safe");
+                                + " on, which were never acknowledged as durable");
     }
 
     /** The first offset, from one on in steps of eight, whose eight bytes are not all 0; -1 if there is none. */
@@ -165,6 +165,6 @@ final class Frames {
                 file,
                 nextOffset,
                 "record " + nextSequence + " is not valid, and record " + Frame.sequence(buffer, at) + " at byte "
-                        + offset + " says that it once was");
+                        + offset + " shows that it had been fsynced");
     }
 }

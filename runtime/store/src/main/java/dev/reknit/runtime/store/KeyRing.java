@@ -61,7 +61,7 @@ public final class KeyRing implements KeyProvider {
             });
         } catch (NoSuchFileException e) {
             throw new StoreException(
-                    "Cannot read the key file " + file + ": there is none, seen from "
+                    "Cannot read the key file " + file + ": it does not exist, relative to "
                             + Path.of("").toAbsolutePath()
                             + ". Put it there, or name another: reknit.store.<name>.encryption = file:<path>",
                     e);
@@ -80,10 +80,10 @@ public final class KeyRing implements KeyProvider {
         if (isOpenToOthers(isRoots, permissions)) {
             throw new StoreException(
                     "Others have access to the key file " + file + ", which is "
-                            + PosixFilePermissions.toString(permissions)
-                            + ". Take it from them: chmod " + (isRoots ? "640" : "600") + " " + file
-                            + "; of a secret in Kubernetes: defaultMode: 0440. Or hand the keys over in an environment variable:"
-                            + " reknit.store.<name>.encryption = variable:<name>",
+                            + PosixFilePermissions.toString(permissions) + ". Restrict it: chmod "
+                            + (isRoots ? "640" : "600") + " " + file
+                            + "; for a secret in Kubernetes: defaultMode: 0440. Or pass the keys in an environment"
+                            + " variable: reknit.store.<name>.encryption = env:<name>",
                     null);
         }
     }
@@ -106,7 +106,7 @@ public final class KeyRing implements KeyProvider {
     static KeyRing ofVariable(String name, @Nullable String value) {
         if (value == null) {
             throw new StoreException(
-                    "The environment variable " + name + ", which is to hold the keys of a store, is not set.", null);
+                    "The environment variable " + name + ", which should hold the keys of a store, is not set.", null);
         }
         return new KeyRing("the environment variable " + name, value);
     }
@@ -119,7 +119,7 @@ public final class KeyRing implements KeyProvider {
         }
         byte[] key = decoded(id, entry.substring(equals + 1).strip());
         if (keys.put(id, new SecretKeySpec(key, "HmacSHA256")) != null) {
-            throw refused("key '" + id + "' is there twice");
+            throw refused("key '" + id + "' is defined twice");
         }
         current = id;
     }
@@ -140,7 +140,7 @@ public final class KeyRing implements KeyProvider {
 
     private StoreException refused(String reason) {
         return new StoreException(
-                "Cannot take keys from " + origin + ": " + reason + ". A key is made by: openssl rand -base64 32",
+                "Cannot load keys from " + origin + ": " + reason + ". To generate a key: openssl rand -base64 32",
                 null);
     }
 

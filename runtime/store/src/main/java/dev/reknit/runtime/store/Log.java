@@ -115,7 +115,7 @@ public final class Log implements AutoCloseable {
             LogRecovery.Recovered found = new LogRecovery(written, settings, secrets).recover(from, reading);
             return new Log(folder, written, settings, secrets, found, preparation);
         } catch (IOException e) {
-            throw new StoreException("Cannot open the log in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot open the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
     }
 
@@ -262,7 +262,7 @@ public final class Log implements AutoCloseable {
                 following = firsts.higher(following);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot prune the log in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot prune the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
     }
 
@@ -285,7 +285,7 @@ public final class Log implements AutoCloseable {
                 SegmentErasure.of(folder, first, Objects.requireNonNull(firsts.higher(first)), secrets, eraser);
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot erase records of the log in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot erase records of the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
     }
 
@@ -302,7 +302,7 @@ public final class Log implements AutoCloseable {
     private StoreException ended() {
         StoreFailedException failure = failure();
         return failure == null
-                ? new StoreException("The log in " + folder + " is closed.", null)
+                ? new StoreException("The journal in " + folder + " is closed.", null)
                 : new StoreFailedException("" + failure.getMessage(), failure.getCause());
     }
 

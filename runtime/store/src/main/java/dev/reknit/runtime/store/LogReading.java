@@ -15,8 +15,8 @@ final class LogReading {
      */
     static void read(Folder folder, NavigableSet<Long> firsts, long last, Reading reading) {
         if (reading.from() < firsts.first()) {
-            throw new IllegalArgumentException(
-                    "position " + reading.from() + "; allowed: " + firsts.first() + ", where the log begins, or later");
+            throw new IllegalArgumentException("position " + reading.from() + "; allowed: " + firsts.first()
+                    + ", where the journal begins, or later");
         }
         try {
             Long first = firsts.floor(reading.from());
@@ -30,7 +30,7 @@ final class LogReading {
                 first = following;
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot read the log in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
     }
 }

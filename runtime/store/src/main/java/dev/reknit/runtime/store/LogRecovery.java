@@ -65,12 +65,12 @@ final class LogRecovery {
         check(
                 from == 0 || firsts.get(0) <= from,
                 Segments.name(firsts.get(0)),
-                "the log begins here, and records from " + from + " on are needed");
+                "the journal begins here, and records from " + from + " on are needed");
         SegmentScan last = scan(firsts, reading);
         check(
                 last.next() >= from,
                 last.name(),
-                "the log ends before record " + last.next() + ", and records from " + from + " on are needed");
+                "the journal ends before record " + last.next() + ", and records from " + from + " on are needed");
         return resume(firsts, last);
     }
 

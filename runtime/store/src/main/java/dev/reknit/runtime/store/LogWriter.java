@@ -229,9 +229,9 @@ final class LogWriter implements Runnable {
     void fail(Throwable cause) {
         String message = folder instanceof ResumingFolder
                 ? "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + "."
-                : "The log in " + folder + " has ended: writing to " + segment.name() + ", at byte " + segment.end()
-                        + ", failed: " + Advice.on(cause) + ". All up to position " + waiters.safe()
-                        + " is safe; nothing is tried again. Then open the store anew.";
+                : "The journal in " + folder + " rejects writes: writing to " + segment.name() + ", at byte "
+                        + segment.end() + ", failed: " + Advice.on(cause) + ". Records up to position " + waiters.safe()
+                        + " are durable; the write is not retried. Fix the cause, then reopen the store.";
         failure = new StoreFailedException(message, cause);
         pending.fail();
     }

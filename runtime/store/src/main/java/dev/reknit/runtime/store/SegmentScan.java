@@ -77,13 +77,15 @@ record SegmentScan(
                         name,
                         frames.nextOffset(),
                         "record " + frames.nextSequence() + " is not valid, and all before record " + following
-                                + " were safe");
+                                + " were durable");
     }
 
     /** The same, damaged if it does not belong to the log of the segment before. */
     SegmentScan after(SegmentScan before) {
         boolean other = header != null && before.header != null && header.id() != before.header.id();
-        return other ? with(Flaw.damaged(name(), 0, "this segment is of another log than the one before it")) : this;
+        return other
+                ? with(Flaw.damaged(name(), 0, "this segment belongs to a different journal than the one before it"))
+                : this;
     }
 
     private SegmentScan with(Flaw other) {

@@ -127,7 +127,7 @@ final class SnapshotFile {
         if (whole && (offset == size || extent == Extent.FIRST_RECORD)) {
             return null;
         }
-        String text = whole ? "there is something behind its end" : "record " + frames.nextSequence() + " is not valid";
+        String text = whole ? "there is data after its end" : "record " + frames.nextSequence() + " is not valid";
         return Flaw.damaged(name, offset, text);
     }
 

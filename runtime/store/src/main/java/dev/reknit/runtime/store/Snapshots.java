@@ -65,7 +65,7 @@ public final class Snapshots {
         } catch (IOException e) {
             throw new StoreException(
                     "Cannot write snapshot " + last + " in " + folder + ": " + Advice.on(e)
-                            + ". Those before it are as they were, and the log goes on.",
+                            + ". Earlier snapshots are intact, and journaling continues.",
                     e);
         }
     }

@@ -143,7 +143,7 @@ public interface Store extends AutoCloseable {
      * @throws StoreException if it cannot be done, or the store has no way to do it; some may be erased by then
      */
     default void erase(RecordEraser eraser) {
-        throw new StoreException("The store in " + this + " has no way to erase records of its log.", null);
+        throw new StoreException("The store in " + this + " cannot erase records of its journal.", null);
     }
 
     /** The names of files of which nobody can tell what they hold, such as those that a repair has set aside. */

@@ -63,7 +63,8 @@ public final class StoreCopy {
                 if (++passes > MOST_PASSES) {
                     throw new StoreException(
                             "Cannot copy the store in " + from
-                                    + ": its checkpoints come and go faster than they can be copied. Try again when it has less to do.",
+                                    + ": its checkpoints are replaced faster than they can be copied. Try again"
+                                    + " under lower load.",
                             null);
                 }
             }

@@ -79,7 +79,7 @@ record StoreEncryption(@Nullable KeyProvider keys) {
             throw new StoreException(
                     "Cannot read " + header.file() + ": it is encrypted with key '" + header.key()
                             + "', and the key of that id in " + keys
-                            + " is another. Give it the one that the store was written with.",
+                            + " is different. Supply the key that the store was written with.",
                     null);
         }
         return new FileCipher(header, derived(key, FILE_KEY, header));
@@ -91,7 +91,7 @@ record StoreEncryption(@Nullable KeyProvider keys) {
             throw new StoreException(
                     "Cannot read " + header.file() + ": it is encrypted with key '" + id + "', "
                             + (keys == null ? "and no keys were given" : "which is not in " + keys)
-                            + ". Name where the key is: reknit.store.<name>.encryption",
+                            + ". Configure the key's location: reknit.store.<name>.encryption",
                     null);
         }
         return key;

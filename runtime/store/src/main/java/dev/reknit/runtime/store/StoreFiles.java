@@ -61,7 +61,7 @@ public final class StoreFiles {
         }
         throw new StoreException(
                 "Cannot read the store in " + folder
-                        + ": its checkpoints come and go faster than they can be read. Try again when it has less to do.",
+                        + ": its checkpoints are replaced faster than they can be read. Try again under lower load.",
                 null);
     }
 
@@ -122,14 +122,14 @@ public final class StoreFiles {
         NavigableSet<Long> firsts = new TreeSet<>(Segments.in(folder));
         Long last = firsts.floor(position);
         if (last == null) {
-            throw new IOException("its log has no position " + position);
+            throw new IOException("its journal has no position " + position);
         }
         try (DataFile file = folder.open(Segments.name(last))) {
             FileHeader header = header(file, last);
             Frames frames = new Frames(file, header.extent(), header.id(), last);
             while (frames.nextSequence() <= position) {
                 if (!frames.next()) {
-                    throw new IOException("its log has no position " + position);
+                    throw new IOException("its journal has no position " + position);
                 }
             }
             return new LogPrefix(folder, last, frames.nextOffset(), without);

@@ -6,8 +6,8 @@ public final class StoreLockedException extends StoreException {
 
     /** Another class loader may have a runtime of its own. */
     private static final String HERE =
-            ". An application that ends before the process does has to close its stores, in contextDestroyed"
-                    + " for instance: Stores.of(Environment.current()).close()";
+            ". An application that stops before its process must close its stores, in contextDestroyed"
+                    + " for instance: Reknit.shutdown()";
 
     private final String holder;
 

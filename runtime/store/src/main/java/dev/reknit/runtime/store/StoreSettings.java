@@ -65,6 +65,15 @@ public final class StoreSettings {
         return Parts.of(type, loader);
     }
 
+    /**
+     * Returns the name to read a renamed property by: its alias if only that is set, otherwise its current name.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public String nameOrAlias(String word, String alias) {
+        return settings.containsKey(alias) && !settings.containsKey(word) ? alias : word;
+    }
+
     /** A text, without blanks around it. */
     public String text(String word, String otherwise) {
         Setting setting = settings.get(word);

@@ -132,7 +132,7 @@ public final class StoreView implements Store {
                         folder, first, following == null ? 0 : following, new Reading(first, reader, secrets));
             }
         } catch (IOException e) {
-            throw new StoreException("Cannot read the log in " + folder + ": " + Advice.on(e) + ".", e);
+            throw new StoreException("Cannot read the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
     }
 
@@ -175,7 +175,7 @@ public final class StoreView implements Store {
     public StoreFailedException failure() {
         return why == null
                 ? new StoreFailedException("The store in " + folder + " is open for reading only.", null)
-                : new StoreFailedException(why.getMessage() + " It is read only, as it is.", why);
+                : new StoreFailedException(why.getMessage() + " It is opened read-only, without repair.", why);
     }
 
     @Override

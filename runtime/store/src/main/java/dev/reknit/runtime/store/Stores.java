@@ -34,9 +34,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private static final String TYPE = "type";
     private static final String ON_FAILURE = "onFailure";
+    private static final String SKIP_ENTRIES = "skipEntries";
     private static final String GIVE_UP = "giveUp";
-    private static final List<String> SHIPPING_KEYS =
-            List.of("ship.to", "ship.every", "ship.maxLoss", "ship.patience", "ship.quorum", "ship.lease");
+    private static final List<String> SHIPPING_KEYS = List.of(
+            "ship.to", "ship.every", "ship.maxLoss", "ship.timeout", "ship.patience", "ship.quorum", "ship.lease");
     private static final String NEEDS_SHIPPING =
             "needs reknit-shipping. Add it to the dependencies, and keep its classes if a tool shrinks the jar";
 
@@ -319,8 +320,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private static Set<String> words(Map<String, StoreProvider> providers) {
-        TreeSet<String> words =
-                new TreeSet<>(List.of(TYPE, ON_FAILURE, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
+        TreeSet<String> words = new TreeSet<>(List.of(TYPE, ON_FAILURE, SKIP_ENTRIES, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }
@@ -333,7 +333,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * The positions of calls that may be lost if they cannot be made again, as {@code reknit.store.<name>.giveUp} has them, with commas between.
+     * Returns the journal positions in {@code reknit.store.<name>.skipEntries}, which recovery may skip.
      *
      * @param loader whose {@code reknit.properties} counts, too
      * @throws IllegalArgumentException if it is set to something else
@@ -342,13 +342,14 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public Set<Long> givenUp(String name, @Nullable ClassLoader loader) {
         StoreSettings settings = settings(name, providers(loader), loader);
         Set<Long> positions = new HashSet<>();
-        for (String each : settings.text(GIVE_UP, "").split(",", -1)) {
+        String property = settings.nameOrAlias(SKIP_ENTRIES, GIVE_UP);
+        for (String each : settings.text(property, "").split(",", -1)) {
             try {
                 if (!each.isBlank()) {
                     positions.add(Long.parseLong(each.strip()));
                 }
             } catch (NumberFormatException e) {
-                throw settings.refused(GIVE_UP, "allowed: positions in the log, with commas between");
+                throw settings.refused(property, "allowed: a comma-separated list of journal positions");
             }
         }
         return positions;

@@ -62,8 +62,8 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
             flaws.add(Flaw.damaged(
                     scans.get(0).name(),
                     0,
-                    "the log begins here, and no whole checkpoint tells what was called before: objects that were there then"
-                            + " cannot be recovered"));
+                    "the journal begins here, and no intact checkpoint covers the earlier calls: objects"
+                            + " that existed then cannot be recovered"));
         }
         return new Verification(first, last, whole, flaws);
     }
@@ -83,16 +83,18 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
     }
 
     private static Flaw tooShort(List<SegmentScan> scans, long last, long promised) {
-        String gone = ": what was called after that, acknowledged calls too, is gone but for what checkpoints tell";
+        String gone = ": later calls, including acknowledged ones, are lost unless a checkpoint contains them";
         if (scans.isEmpty()) {
             return Flaw.damaged(
-                    Segments.name(1), 0, "there is no log at all, and a checkpoint is of position " + promised + gone);
+                    Segments.name(1),
+                    0,
+                    "there is no journal at all, and a checkpoint is at position " + promised + gone);
         }
         SegmentScan end = scans.get(scans.size() - 1);
         return Flaw.damaged(
                 end.name(),
                 end.end(),
-                "the log ends at position " + last + ", and a checkpoint is of position " + promised + gone);
+                "the journal ends at position " + last + ", and a checkpoint is at position " + promised + gone);
     }
 
     /** The snapshots without a flaw. */

@@ -50,7 +50,7 @@ final class Zstandard {
         byte[] bytes = new byte[data.remaining()];
         data.get(bytes);
         if (Library.expand(bytes, into, length) != length) {
-            throw new DataFormatException("it does not expand to the length that it had");
+            throw new DataFormatException("it does not decompress to its original length");
         }
     }
 

@@ -229,7 +229,7 @@ class BackedUpTest {
         assertThat(MAY).hasContent("old");
         Files.delete(SHELF);
         try (DiskFolder ofAnotherProcess = DiskFolder.open(SHELF)) {
-            assertThatThrownBy(writer::impatient).hasMessageContaining("another call had the files");
+            assertThatThrownBy(writer::impatient).hasMessageContaining("another call held the files");
         }
         writer.both(() -> {});
     }

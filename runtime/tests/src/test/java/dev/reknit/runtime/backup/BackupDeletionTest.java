@@ -91,7 +91,7 @@ class BackupDeletionTest {
                 .hasMessage(
                         "There is no backup 9 in a simulated disk. To list them, run: reknit backups a simulated disk");
         assertThatThrownBy(() -> backups.numberOf("nightly"))
-                .hasMessage("Several backups in a simulated disk are named nightly. Say which by their numbers: 2 3");
+                .hasMessage("Several backups in a simulated disk are named nightly. Select one by its number: 2 3");
         backUp("");
         for (String each : List.of("", "last", "9".repeat(30))) {
             assertThatThrownBy(() -> backups.numberOf(each)).hasMessageStartingWith("There is no backup " + each);

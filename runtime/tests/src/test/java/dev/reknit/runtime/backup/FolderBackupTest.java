@@ -143,7 +143,7 @@ class FolderBackupTest {
             Files.write(data().resolve("large"), new byte[] {1}, StandardOpenOption.WRITE);
             Map<String, String> destroyed = Tree.of(data());
             assertThatThrownBy(() -> backups.restore(backup, "", data(), false, progress -> {}))
-                    .hasMessageContaining("something is there");
+                    .hasMessageContaining("the destination exists");
             assertThat(Tree.of(data())).isEqualTo(destroyed);
             backups.restore(backup, "", data(), true, progress -> {});
             assertThat(Tree.of(data())).isEqualTo(before);
@@ -255,7 +255,7 @@ class FolderBackupTest {
             Files.write(pack, bytes);
             assertThat(backups.verify())
                     .anySatisfy(
-                            each -> assertThat(each).contains("backup 1 of ").contains("has not all of file"));
+                            each -> assertThat(each).contains("backup 1 of ").contains("lacks part of file"));
             made.backUp(backups, data(), BackupOptions.DEFAULTS.withKind(BackupKind.FULL));
             assertThat(backups.verify()).isEmpty();
         }

@@ -55,7 +55,7 @@ class RetentionTest {
         for (String each : List.of("", "7", "0 daily", "7 days", "daily 7", "7 daily; 2 weekly")) {
             assertThatThrownBy(() -> Retention.of(each))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("allowed: such as 24 hourly, 7 daily, 12 monthly");
+                    .hasMessageContaining("allowed: rules such as 24 hourly, 7 daily, 12 monthly");
         }
     }
 }

@@ -71,7 +71,7 @@ class BulkheadStagesTest {
         CompletableFuture<Object> tooMany = stage(guarded, Staged.returning(running));
         assertThat(catchThrowable(tooMany::join).getCause())
                 .isInstanceOf(BulkheadException.class)
-                .hasMessageEndingWith("3 wait, which is all that may; raise value or waitingTaskQueue");
+                .hasMessageEndingWith("3 are queued, which is the limit; raise value or waitingTaskQueue");
         assertThat(events.only(Event.CallRejected.class).policy()).isEqualTo("Bulkhead");
         running.complete("first");
         for (CompletableFuture<Object> each : waiting) {
@@ -173,7 +173,7 @@ class BulkheadStagesTest {
         time.advance(Duration.ofMillis(1));
         assertThat(catchThrowable(second::join).getCause())
                 .isInstanceOf(BulkheadException.class)
-                .hasMessageContaining("none ended within 100ms");
+                .hasMessageContaining("none finished within 100ms");
         assertThat(permits(guarded).waiting()).isZero();
         running.complete("first");
     }

@@ -62,8 +62,8 @@ class BulkheadWaitTest {
         assertThatThrownBy(second::get)
                 .cause()
                 .isInstanceOf(BulkheadException.class)
-                .hasMessageEndingWith(": 1 run at a time, and none ended within 100ms; raise value or maxWait");
-        assertThat(events.only(Event.CallRejected.class).reason()).contains("none ended within 100ms");
+                .hasMessageEndingWith(": 1 run at a time, and none finished within 100ms; raise value or maxWait");
+        assertThat(events.only(Event.CallRejected.class).reason()).contains("none finished within 100ms");
         end.countDown();
         first.get();
     }
@@ -76,7 +76,7 @@ class BulkheadWaitTest {
         time.awaitSleepers(1);
         assertThatThrownBy(() -> guarded.call(Script.giving("third")))
                 .isInstanceOf(BulkheadException.class)
-                .hasMessageEndingWith("1 wait, which is all that may; raise value or waitingTaskQueue");
+                .hasMessageEndingWith("1 are queued, which is the limit; raise value or waitingTaskQueue");
         end.countDown();
         first.get();
         assertThat(second.get()).isEqualTo("second");

@@ -190,7 +190,7 @@ class BreakerCompanyTest {
                     .get(0);
             control.forceOpen();
             assertThat(series.failure(guarded, Script.giving("done")))
-                    .hasMessageEndingWith("rejected, its circuit breaker is forced open; reset it to let calls pass");
+                    .hasMessageEndingWith("rejected, its circuit breaker is forced open; reset it to admit calls");
             control.forceClosed();
             fail(series, guarded);
             fail(series, guarded);

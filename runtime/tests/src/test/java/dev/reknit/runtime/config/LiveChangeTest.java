@@ -119,7 +119,7 @@ class LiveChangeTest {
         Event.PolicyWithoutEffect told = events.only(Event.PolicyWithoutEffect.class);
         assertThat(told.policy()).isEqualTo("Hedge");
         assertThat(told.reason())
-                .isEqualTo("delay is 5s, and @Timeout ends attempts after 4s, so there is never a second one; lower"
+                .isEqualTo("delay is 5s, and @Timeout ends attempts after 4s, so no hedged attempt ever starts; lower"
                         + " delay, or raise Timeout.value; set: Timeout/value = \"4s\" (set by the program)");
     }
 

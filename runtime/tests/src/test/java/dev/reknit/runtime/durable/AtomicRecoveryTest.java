@@ -68,7 +68,7 @@ class AtomicRecoveryTest {
                         other.add("too long for one record".repeat(1_000), 1);
                     }))
                     .isInstanceOf(StoreException.class)
-                    .hasMessageStartingWith("Depot.run(Runnable) has not happened");
+                    .hasMessageStartingWith("Depot.run(Runnable) had no effect");
             assertThat(one).hasToString(oneThen);
         }
         disk.crash(NOTHING_UNSAFE_KEPT);

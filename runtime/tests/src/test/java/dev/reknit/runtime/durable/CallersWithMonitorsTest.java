@@ -64,7 +64,7 @@ class CallersWithMonitorsTest {
                 assertThatThrownBy(() -> wish.ask.accept(seats))
                         .isInstanceOf(CheckpointDeadlockException.class)
                         .hasMessageContaining("thread buyer, which waits for " + Seats.class.getName())
-                        .hasMessageContaining("after you have let go of that lock");
+                        .hasMessageContaining("after you have released that lock");
             }
             call.get();
             seats.take();

@@ -134,7 +134,7 @@ class CallsAndTriggersTest {
             assertThatThrownBy(() -> unwoven.put("a", "b"))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("is not woven itself")
-                    .hasMessageContaining("let the weaver see it");
+                    .hasMessageContaining("include it in weaving");
             assertThatThrownBy(() -> unwoven.within(() -> unwoven.things().put("a", "b")))
                     .isInstanceOf(IllegalStateException.class);
             assertThat(unwoven.things()).isEmpty();

@@ -94,7 +94,7 @@ class DivergenceTest {
                 assertThatThrownBy(Strict::new)
                         .isInstanceOf(StateRecoveryException.class)
                         .hasMessageContaining("Tickets.open(String), at position")
-                        .hasMessageContaining("OnDivergence.TELL");
+                        .hasMessageContaining("OnDivergence.LOG");
             }
         }
         LAST.get()[0] = 0;

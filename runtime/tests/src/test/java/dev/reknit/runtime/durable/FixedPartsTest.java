@@ -197,7 +197,7 @@ class FixedPartsTest {
         try (World ignored = new World(disk)) {
             assertThatThrownBy(() -> new Holder(part))
                     .isInstanceOf(StateRecoveryException.class)
-                    .hasMessageContaining("it cannot be told which of its parts is the")
+                    .hasMessageContaining("it is ambiguous which of its elements is the")
                     .hasMessageContaining("Make the field not final");
         }
     }

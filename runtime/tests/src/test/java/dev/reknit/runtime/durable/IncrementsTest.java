@@ -88,9 +88,9 @@ class IncrementsTest {
         assertThatThrownBy(() -> other.within(() -> {
                     shelf.put("never", "there");
                     Checkpoints.request(shelf).join();
-                    throw new IllegalStateException("taken back");
+                    throw new IllegalStateException("rolled back");
                 }))
-                .hasMessage("taken back");
+                .hasMessage("rolled back");
         shelf.put("a", "b");
         assertThat(shelf.things()).doesNotContainKey("never");
         Checkpoints.checkpoint(shelf);
@@ -159,9 +159,9 @@ class IncrementsTest {
         assertThatThrownBy(() -> other.within(() -> {
                     shelf.put("never", "there");
                     apart(before, () -> shelf.put("a", "b"));
-                    throw new IllegalStateException("taken back");
+                    throw new IllegalStateException("rolled back");
                 }))
-                .hasMessage("taken back");
+                .hasMessage("rolled back");
         other.put("all before", "is safe");
         String then = shelf.toString();
         before.crash(disk, NOTHING_UNSAFE_KEPT);
@@ -187,9 +187,9 @@ class IncrementsTest {
                         shelf.put("never " + i, "there");
                     }
                     Checkpoints.request(shelf).join();
-                    throw new IllegalStateException("taken back");
+                    throw new IllegalStateException("rolled back");
                 }))
-                .hasMessage("taken back");
+                .hasMessage("rolled back");
         shelf.put("a", "b");
         assertThat(shelf.things()).hasSize(101);
         before.crash(disk, NOTHING_UNSAFE_KEPT);
@@ -205,9 +205,9 @@ class IncrementsTest {
         Shelf shelf = new Shelf("s");
         assertThatThrownBy(() -> shelf.within(() -> {
                     shelf.put("never", "there");
-                    throw new IllegalStateException("taken back");
+                    throw new IllegalStateException("rolled back");
                 }))
-                .hasMessage("taken back");
+                .hasMessage("rolled back");
         before.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World after = new World(disk)) {
             assertThat(new Shelf("s").things()).isEmpty();

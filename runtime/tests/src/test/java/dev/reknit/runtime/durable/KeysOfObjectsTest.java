@@ -223,7 +223,7 @@ class KeysOfObjectsTest {
             assertThatThrownBy(People::new)
                     .isInstanceOf(StateRecoveryException.class)
                     .hasMessageContaining(ofMap ? "HashMap" : "HashSet")
-                    .hasMessageContaining("that were saved apart are equal now");
+                    .hasMessageContaining("that were distinct when saved are equal now");
         }
     }
 

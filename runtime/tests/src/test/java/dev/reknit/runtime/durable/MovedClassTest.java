@@ -149,8 +149,8 @@ class MovedClassTest {
                         .isInstanceOf(StateRecoveryException.class)
                         .hasMessageContaining("third \"b\"")
                         .hasMessageContaining("Moved$First \"b\"")
-                        .hasMessageContaining("neither goes on from the other")
-                        .hasMessageContaining("take \"" + Moved.First.class.getName() + "\" out of @FormerNames");
+                        .hasMessageContaining("neither descends from the other")
+                        .hasMessageContaining("take \"" + Moved.First.class.getName() + "\" from @FormerNames");
                 assertThat(new Moved.Third("a").value).as("no harm to another").isEqualTo(23);
             });
         }

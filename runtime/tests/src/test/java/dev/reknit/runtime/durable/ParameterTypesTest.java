@@ -138,12 +138,12 @@ class ParameterTypesTest {
     @Test
     void view_isRefused() {
         crashAfter(stock -> stock.removeAll(Arrays.asList(7, 8)));
-        assertRefused(ByLong::new, "cannot be changed");
+        assertRefused(ByLong::new, "an immutable container");
     }
 
     @Test
     void genericClassOfTheApplication_isRefused() {
         crashAfter(stock -> stock.unpack(new Box<>(7)));
-        assertRefused(ByLong::new, "there is to be a java.lang.Long now");
+        assertRefused(ByLong::new, "which requires a java.lang.Long now");
     }
 }

@@ -235,7 +235,7 @@ class RedoJournalTest {
 
         assertThatThrownBy(() -> afterCrash("one"))
                 .isInstanceOf(StateRecoveryException.class)
-                .hasMessageContaining("giveUp = " + (lost + 1));
+                .hasMessageContaining("skipEntries = " + (lost + 1));
     }
 
     @Test

@@ -151,7 +151,7 @@ final class ReplicaSimulation implements Runnable {
                     throw new CancellationException();
                 }
             };
-            steps.add(fails ? "taken back" : "kept");
+            steps.add(fails ? "rolled back" : "kept");
             try {
                 if (amount % 2 == 0) {
                     new Around().atomic(calls);

@@ -304,7 +304,7 @@ class ReplicasTest {
         assertThat(List.of(notes).indexOf(notes)).isZero();
         assertThat(world.events(InstanceEvent.Dissented.class)).isEmpty();
         assertThat(world.value(RuntimeCode.REPLICA_CALL_NOT_REPLICATED, "reason"))
-                .startsWith("the method is given what cannot be copied");
+                .startsWith("the method receives an argument that cannot be copied");
     }
 
     @Test
@@ -327,8 +327,8 @@ class ReplicasTest {
     @Test
     void constructorKeepsWhatItIsGiven_isRefused() {
         assertThatThrownBy(() -> new Notes("ann", new ArrayList<>()))
-                .hasMessageEndingWith(
-                        "ArrayList in common, which each of them would change. Let the constructor copy what it is given, or mark the field @Ephemeral");
+                .hasMessageEndingWith("ArrayList in common, which each of them would change. Copy the argument in the"
+                        + " constructor, or mark the field @Ephemeral");
 
         assertThat(new Notes("ann").all()).isEmpty();
     }

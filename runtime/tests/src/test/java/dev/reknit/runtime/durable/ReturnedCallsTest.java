@@ -97,7 +97,7 @@ class ReturnedCallsTest {
 
     private static long positionIn(Throwable refused) {
         String message = String.valueOf(refused.getMessage());
-        return Long.parseLong(message.replaceAll("(?s).*at position (\\d+) of the log.*", "$1"));
+        return Long.parseLong(message.replaceAll("(?s).*at position (\\d+) of the journal.*", "$1"));
     }
 
     private Throwable refused() {
@@ -121,8 +121,8 @@ class ReturnedCallsTest {
         for (int start = 0; start < 3; start++) {
             assertThat(refused())
                     .hasMessageContaining(
-                            "Stock.take(String,long): it throws java.lang.IllegalStateException: the outside"
-                                    + " is not there, and did not at first")
+                            "Stock.take(String,long): it throws java.lang.IllegalStateException: the outside is not"
+                                    + " there, unlike the original call")
                     .hasMessageContaining("Recover.MANUAL")
                     .hasRootCauseMessage("the outside is not there");
         }
@@ -135,7 +135,7 @@ class ReturnedCallsTest {
     void lastCallOfAnEarlierVersion_isTheUsersChoice() {
         String then = afterCallsOfTheFirstVersion(0);
         Throwable refused = refused();
-        assertThat(refused).hasMessageContaining("Whether it did so at first is not known");
+        assertThat(refused).hasMessageContaining("Whether the original call did so is not known");
         try (World world = new World(disk)) {
             assertThat(new CommandStock("main")).as("it returned").hasToString(then);
         }
@@ -144,7 +144,7 @@ class ReturnedCallsTest {
     @Test
     void lastCallOfAnEarlierVersionThatTheUserGivesUp_isGoneForGood() {
         String unused = afterCallsOfTheFirstVersion(0);
-        giveUp(positionIn(refused()));
+        skip("skipEntries", positionIn(refused()));
         try (World world = new World(disk)) {
             assertThat(new CommandStock("main").goods()).hasToString("{nut=7}");
         }
@@ -153,7 +153,7 @@ class ReturnedCallsTest {
     @Test
     void callOfAnEarlierVersionWithOthersBehindIt_didReturn() {
         String then = afterCallsOfTheFirstVersion(2);
-        assertThat(refused()).hasMessageContaining("and did not at first");
+        assertThat(refused()).hasMessageContaining("unlike the original call");
         try (World world = new World(disk)) {
             assertThat(new CommandStock("main")).hasToString(then);
         }
@@ -166,16 +166,16 @@ class ReturnedCallsTest {
             long unused = store.append(
                     RecordType.RUN, to -> to.put((byte) 0).putLong(0).putLong(0), Durability.SYNC);
         }
-        assertThat(refused()).hasMessageContaining("and did not at first");
+        assertThat(refused()).hasMessageContaining("unlike the original call");
         try (World world = new World(disk)) {
             assertThat(new CommandStock("main")).hasToString(then);
         }
     }
 
-    private void giveUp(long position) {
+    private void skip(String property, long position) {
         Stock.OUTSIDE.set(() -> true);
         World world = new World(disk);
-        world.environment().configuration().set("reknit.store.default.giveUp", position + ", 999999");
+        world.environment().configuration().set("reknit.store.default." + property, position + ", 999999");
         Stock stock = new CommandStock("main");
         assertThat(world.events(RecoveryEvent.GaveUp.class))
                 .singleElement()
@@ -188,7 +188,7 @@ class ReturnedCallsTest {
     @Test
     void callThatTheUserGivesUp_isGoneForGoodAndThoseBehindItAreThere() {
         String unused = afterCalls(2);
-        giveUp(positionIn(refused()));
+        skip("giveUp", positionIn(refused()));
         try (World world = new World(disk)) {
             assertThat(new CommandStock("main").goods()).isEqualTo(Map.of("nut", 7L, "bolt", 2L));
         }
@@ -210,7 +210,7 @@ class ReturnedCallsTest {
         });
         assertThatThrownBy(() -> stock.take("nut", 1))
                 .isInstanceOf(StoreFailedException.class)
-                .hasMessageStartingWith("Stock.take(String,long) on stock \"main\" has not happened");
+                .hasMessageStartingWith("Stock.take(String,long) on stock \"main\" had no effect");
         assertThat(stock).hasToString(then);
         Stock.OUTSIDE.remove();
         world.crash(disk, NOTHING_UNSAFE_KEPT);

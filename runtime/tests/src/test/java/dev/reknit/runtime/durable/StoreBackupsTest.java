@@ -221,7 +221,7 @@ class StoreBackupsTest {
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> new Stock("north"))
                         .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageContaining("allowed: such as 24 hourly, 7 daily, 12 monthly");
+                        .hasMessageContaining("allowed: rules such as 24 hourly, 7 daily, 12 monthly");
             }
             assertThat(world.events(StoreEvent.Ended.class)).isEmpty();
         } finally {
@@ -352,7 +352,7 @@ class StoreBackupsTest {
         assertThat(restore.uncertain()).containsExactly(new Identity("stock", "north"));
         Map<String, byte[]> before = disk.files();
         assertThatThrownBy(() -> restore.all(new StoreBackups.Moment(LATEST, afterUnit), disk.open()))
-                .hasMessageContaining("came and went between two of them");
+                .hasMessageContaining("was written and pruned between two backups");
         assertThat(disk.files()).usingRecursiveComparison().isEqualTo(before);
     }
 }

@@ -146,7 +146,7 @@ class UnlockedPartsTest {
             for (int attempt = 0; attempt < 2; attempt++) {
                 assertThatThrownBy(() -> new Service(yard).unlocked(stock, part))
                         .isInstanceOf(RefusedCallException.class)
-                        .hasMessageContaining("which belongs to yard, and has not locked that");
+                        .hasMessageContaining("which belongs to yard, without locking that");
                 yard.sync();
             }
             assertThat(stock.total()).isZero();

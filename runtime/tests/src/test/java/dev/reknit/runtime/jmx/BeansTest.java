@@ -65,10 +65,10 @@ class BeansTest {
     @Test
     void console_seesWhatEachAttributeAndOperationIs() throws Exception {
         MBeanInfo info = server.getMBeanInfo(new ObjectName("dev.reknit:type=Runtime"));
-        assertThat(info.getDescription()).isEqualTo("The program as a whole");
+        assertThat(info.getDescription()).isEqualTo("Process-wide state of Reknit");
         assertThat(info.getAttributes())
                 .extracting(MBeanAttributeInfo::getDescription)
-                .contains("How many meters can be read")
+                .contains("Number of meters")
                 .allMatch(each -> each.contains(" "));
         assertThat(info.getOperations()).allMatch(each -> each.getDescription().contains(" "));
     }

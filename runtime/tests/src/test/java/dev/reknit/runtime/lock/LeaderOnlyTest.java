@@ -66,7 +66,7 @@ class LeaderOnlyTest {
                     }
                 })
                 .isInstanceOf(LockedException.class)
-                .hasMessageContaining("the lead was lost while the method ran");
+                .hasMessageContaining("leadership was lost while the method ran");
         work(one, "one");
         work(two, "two");
         assertThat(done).containsExactly("one 1");

@@ -40,8 +40,8 @@ class LockedTest {
     void shareLeases(Environment environment, VirtualTime given) {
         time = given;
         leases = new SimulatedLeases(given);
-        other = leases.of("another program");
-        LeaseRegistry.of(environment).use(leases.of("this program"));
+        other = leases.of("another process");
+        LeaseRegistry.of(environment).use(leases.of("this process"));
     }
 
     private static Guard locked(int seconds) {
@@ -60,7 +60,7 @@ class LockedTest {
             locked(1).run(() -> tokens.add(Lease.token()));
         }
         assertThat(tokens).isSorted().doesNotHaveDuplicates().hasSize(5);
-        assertThatThrownBy(Lease::token).hasMessageStartingWith("This thread is in no method with @Locked");
+        assertThatThrownBy(Lease::token).hasMessageStartingWith("This thread is not in a method with @Locked");
     }
 
     @Test

@@ -70,13 +70,11 @@ class EncryptionTest {
         Map<String, byte[]> files = disk.files();
         assertThatThrownBy(() -> open(Keys.of("k2")))
                 .isExactlyInstanceOf(StoreException.class)
-                .hasMessage(
-                        "Cannot read 00000000000000000001.log: it is encrypted with key 'k1', which is not in the keys of "
-                                + "this test. Name where the key is: reknit.store.<name>.encryption");
+                .hasMessage("Cannot read 00000000000000000001.log: it is encrypted with key 'k1', which is not in the"
+                        + " keys of this test. Configure the key's location: reknit.store.<name>.encryption");
         assertThatThrownBy(() -> open(new Keys().add("k1", 99)))
-                .hasMessage(
-                        "Cannot read 00000000000000000001.log: it is encrypted with key 'k1', and the key of that id in the "
-                                + "keys of this test is another. Give it the one that the store was written with.");
+                .hasMessage("Cannot read 00000000000000000001.log: it is encrypted with key 'k1', and the key of that"
+                        + " id in the keys of this test is different. Supply the key that the store was written with.");
         assertThatThrownBy(() -> FolderStore.open(disk.open(), PLAIN))
                 .hasMessageStartingWith(
                         "Cannot read 00000000000000000001.log: it is encrypted with key 'k1', and no keys were given.");

@@ -75,12 +75,12 @@ class KeyRingTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(() -> KeyRing.ofFile(file))
                 .isInstanceOf(StoreException.class)
-                .hasMessageStartingWith("Others have access to the key file " + file
-                        + ", which is rw-r--r--. Take it from them: chmod 6")
-                .hasMessageContaining("of a secret in Kubernetes: defaultMode: 0440")
-                .hasMessageEndingWith("reknit.store.<name>.encryption = variable:<name>");
+                .hasMessageStartingWith(
+                        "Others have access to the key file " + file + ", which is rw-r--r--. Restrict it: chmod 6")
+                .hasMessageContaining("for a secret in Kubernetes: defaultMode: 0440")
+                .hasMessageEndingWith("reknit.store.<name>.encryption = env:<name>");
         assertThatThrownBy(() -> KeyRing.ofFile(folder.resolve("none")))
-                .hasMessage("Cannot read the key file " + folder.resolve("none") + ": there is none, seen from "
+                .hasMessage("Cannot read the key file " + folder.resolve("none") + ": it does not exist, relative to "
                         + Path.of("").toAbsolutePath()
                         + ". Put it there, or name another: reknit.store.<name>.encryption = file:<path>")
                 .satisfies(thrown -> assertThat(thrown.getStackTrace())
@@ -97,14 +97,14 @@ class KeyRingTest {
                 "a=" + ONE + ",=" + TWO + " | entry 2 is not of the form id = key",
                 "a=?                    | key 'a' is not in Base64",
                 "a=AAEC                 | key 'a' has 3 bytes; allowed: 32",
-                "a=" + ONE + ",a=" + TWO + " | key 'a' is there twice",
+                "a=" + ONE + ",a=" + TWO + " | key 'a' is defined twice",
             })
     void textOfAnotherForm_isRefusedWithoutTellingIt(String text, String reason) {
         assertThatThrownBy(() -> KeyRing.ofVariable("KEYS", text))
                 .isInstanceOf(StoreException.class)
-                .hasMessage("Cannot take keys from the environment variable KEYS: " + reason
-                        + ". A key is made by: openssl rand -base64 32");
+                .hasMessage("Cannot load keys from the environment variable KEYS: " + reason
+                        + ". To generate a key: openssl rand -base64 32");
         assertThatThrownBy(() -> KeyRing.ofVariable("KEYS", null))
-                .hasMessage("The environment variable KEYS, which is to hold the keys of a store, is not set.");
+                .hasMessage("The environment variable KEYS, which should hold the keys of a store, is not set.");
     }
 }

@@ -34,10 +34,10 @@ class LogFailureTest {
         disk.failAt(disk.operations() + 2, Fault.EIO);
         assertThatThrownBy(() -> log.awaitDurable(waiting))
                 .isInstanceOf(StoreFailedException.class)
-                .hasMessage(
-                        "The log in a simulated disk has ended: writing to 00000000000000000001.log, at byte 256, failed: "
-                                + "Input/output error. The device fails: look into the log of the system before you trust it. "
-                                + "All up to position 1 is safe; nothing is tried again. Then open the store anew.");
+                .hasMessage("The journal in a simulated disk rejects writes: writing to 00000000000000000001.log, at"
+                        + " byte 256, failed: Input/output error. The device is failing: check the system log before"
+                        + " you use it again. Records up to position 1 are durable; the write is not retried. Fix"
+                        + " the cause, then reopen the store.");
         int operations = disk.operations();
         for (Durability each : Durability.values()) {
             assertThatThrownBy(() -> append(log, each))
@@ -66,7 +66,7 @@ class LogFailureTest {
         log.close();
         assertThatThrownBy(() -> append(log, Durability.SYNC))
                 .isExactlyInstanceOf(StoreException.class)
-                .hasMessage("The log in a simulated disk is closed.");
+                .hasMessage("The journal in a simulated disk is closed.");
     }
 
     @Test
@@ -127,7 +127,7 @@ class LogFailureTest {
                 append(log, Durability.SYNC);
             }
             assertThatThrownBy(() -> Log.open(folder, SETTINGS, 5, (position, type, data) -> {}))
-                    .hasMessageContaining("the log ends before record 3, and records from 5 on are needed");
+                    .hasMessageContaining("the journal ends before record 3, and records from 5 on are needed");
         }
     }
 
@@ -145,7 +145,8 @@ class LogFailureTest {
         try (Log log = Log.open(disk.open(), SETTINGS)) {
             assertThat(log.torn()).isNotNull();
             assertThat(log.torn().text())
-                    .isEqualTo("the last write was torn: 24 bytes from record 2 on, which nobody was told was safe");
+                    .isEqualTo("the last write was torn: 24 bytes from record 2 on, which were never acknowledged as"
+                            + " durable");
             assertThat(log.durable()).isEqualTo(1);
         }
     }

@@ -81,9 +81,9 @@ class RepairTest {
             assertThatThrownBy(() -> read(folder, 0))
                     .isInstanceOf(StoreCorruptException.class)
                     .hasMessage(
-                            "The store in a simulated disk is damaged: 00000000000000000008.log, at byte 256: record 10 is "
-                                    + "not valid, and all before record 15 were safe. Nothing has been changed. Restore a backup, or "
-                                    + "give up what is lost: reknit repair a simulated disk");
+                            "The store in a simulated disk is damaged: 00000000000000000008.log, at byte 256: record"
+                                    + " 10 is not valid, and all before record 15 were durable. Nothing has been changed."
+                                    + " Restore a backup, or discard the damaged data: reknit repair a simulated disk");
             Verification found = Verification.of(folder);
             assertThat(found.isDamaged()).isTrue();
             assertThat(found.last()).isEqualTo(9);
@@ -129,7 +129,7 @@ class RepairTest {
         Folder opened = disk.open();
         assertThatThrownBy(() -> FolderStore.open(opened, FolderStoreSettings.DEFAULTS.withLog(SETTINGS)))
                 .isInstanceOf(StoreCorruptException.class)
-                .hasMessageContaining("the log ends at " + last);
+                .hasMessageContaining("the journal ends at " + last);
         try (Folder folder = disk.open()) {
             Repair.Report report = Repair.of(folder);
             assertThat(report.after().flaws()).isEmpty();

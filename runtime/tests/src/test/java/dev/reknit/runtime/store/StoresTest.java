@@ -251,8 +251,9 @@ class StoresTest {
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> append(store))
                     .isInstanceOf(StoreFailedException.class)
-                    .hasMessageContaining("failed: No space left on device. Free some space there. "
-                            + "All up to position 1 is safe; nothing is tried again.");
+                    .hasMessageContaining(
+                            "failed: No space left on device. Free some space there. Records up to position 1 are"
+                                    + " durable; the write is not retried.");
         }
         assertThat(store.failure()).isNotNull();
         assertThat(events.only(StoreEvent.Ended.class)).satisfies(ended -> {
@@ -296,7 +297,7 @@ class StoresTest {
         append(store);
         assertThat(events.only(StoreEvent.Ended.class).failure())
                 .hasMessageStartingWith("Cannot open the store in " + file.resolve("store") + ": ")
-                .hasMessageEndingWith(" It is read only, as it is.");
+                .hasMessageEndingWith(" It is opened read-only, without repair.");
         assertThat(store.snapshots()).isEmpty();
         assertThat(positions(store)).isEmpty();
     }
@@ -320,7 +321,7 @@ class StoresTest {
         append(store);
         assertThat(store.durable()).isGreaterThanOrEqualTo(1);
         assertThat(contents(folder)).usingRecursiveComparison().isEqualTo(before);
-        assertThat(store.failure()).hasMessage("Read-only file system. It is read only, as it is.");
+        assertThat(store.failure()).hasMessage("Read-only file system. It is opened read-only, without repair.");
     }
 
     private static Map<Path, byte[]> contents(Path folder) throws Exception {
@@ -352,8 +353,8 @@ class StoresTest {
         assertThatThrownBy(() -> append(store))
                 .isInstanceOf(StoreFailedException.class)
                 .hasMessageContaining(
-                        "the folder, or the file lock in it, was deleted or moved while the store was open. Something that was there has "
-                                + "been deleted");
+                        "the folder, or the file lock in it, was deleted or moved while the store was open. A file"
+                                + " or folder has been deleted");
         assertThatThrownBy(() -> store.writeSnapshot(0, output -> {})).isInstanceOf(StoreException.class);
     }
 
@@ -362,7 +363,7 @@ class StoresTest {
         Map<Exception, String> advice = Map.of(
                 new IOException("No space left on device"), "Free some space there",
                 new IOException("Disk quota exceeded"), "Free some space there",
-                new IOException("Input/output error"), "The device fails",
+                new IOException("Input/output error"), "The device is failing",
                 new ReadOnlyFileSystemException(), "ReadOnlyFileSystemException",
                 new FileSystemException("a", null, "Read-only file system"), "Remount the file system",
                 new AccessDeniedException("a"), "give the user of this process read and write access",
@@ -379,7 +380,7 @@ class StoresTest {
                 .containsExactly(
                         "store=orders",
                         "where=/data/orders",
-                        "then=objects go on in memory, what they do is not saved",
+                        "then=objects continue in memory, and their changes are not saved",
                         "failure=java.io.IOException: gone");
     }
 }

@@ -22,8 +22,8 @@ class RefusalsTest {
             + " block in it, or Reknit's weaver";
 
     private static final String OUTLIVE =
-            " not possible by AspectJ: objects that outlive the process need members of their"
-                    + " own, and aspects see none of their fields; take Reknit's weaver for their classes";
+            " not possible by AspectJ: durable objects need generated members, which aspects cannot"
+                    + " add; use Reknit's weaver for their classes";
 
     @Test
     void classes_areWovenByAspectJ() {

@@ -8,15 +8,14 @@ import org.junit.jupiter.api.Test;
 
 /** What the tests leave out here, the agent refused member by member; and it refused nothing else. */
 class RefusalsTest {
-    private static final String STAGE = "its attempts begin on other threads, which takes a method of their own";
-    private static final String ELSEWHERE = "its attempts run on another thread, which takes a method of their own";
-    private static final String EXCLUSIVE =
-            "whether an attempt is made at all is decided around it, which takes a method of its own";
+    private static final String STAGE = "its attempts begin on other threads, which requires an additional method";
+    private static final String ELSEWHERE = "its attempts run on another thread, which requires an additional method";
+    private static final String EXCLUSIVE = "the policy may skip the call, which requires an additional method";
     private static final String MONITOR = "its monitor would be held while waiting for the next attempt";
     private static final String WHOLE =
-            "it would not be told what was changed, and could not keep or take back all of it";
+            "its changes would not be tracked, so they could not be committed or rolled back";
     private static final String MEMBERS = "its objects would need members that it does not have";
-    private static final String FIELD = "objects that exist have this field filled already";
+    private static final String FIELD = "existing objects have already initialized this field";
 
     private static Stream<String> refusals(String reason, String... members) {
         return Stream.of(members)

@@ -23,7 +23,8 @@ class RefusalsTest {
     void suspendFunction_isRefused() {
         assertThat(problems("RefusedSuspending"))
                 .containsExactly("com.acme.kt.RefusedSuspending.fetch(Continuation): @Retry: a suspend function runs in"
-                        + " pieces and cannot be made again as one call; annotate a function that does not suspend");
+                        + " several steps and cannot be retried as one call; annotate a function that does not"
+                        + " suspend");
     }
 
     @Test

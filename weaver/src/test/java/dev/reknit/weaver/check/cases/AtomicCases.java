@@ -50,33 +50,32 @@ final class AtomicCases {
         void unitAlone() {}
 
         @Atomic
-        @Expect(
-                "error: @Atomic: returns a stage: others could change the objects before it completes, and what they see could"
-                        + " be taken back; annotate a method that returns when the change is done")
+        @Expect("error: @Atomic: returns a stage: other calls could use the objects before it completes,"
+                + " and see changes that are later rolled back; annotate a method that returns when the"
+                + " change is done")
         CompletionStage<String> later() {
             return CompletableFuture.completedFuture("");
         }
 
         @Atomic
         @Checkpointed
-        @Expect(
-                "error: @Atomic: cannot go with @Checkpointed on the method: a call that throws is taken back, whatever it"
-                        + " threw; take @Checkpointed off the method")
+        @Expect("error: @Atomic: cannot be combined with @Checkpointed on the method: a call that throws"
+                + " is rolled back, whatever it threw; remove @Checkpointed from the method")
         void both() {}
 
         @Atomic
-        @Expect(
-                "error: @Atomic: changes files by Files.writeString(…), which cannot take part: they would stay as they are if"
-                        + " the call fails; change them when it has returned, or by an Outbox, or add @BackedUp for their folder to this method")
+        @Expect("error: @Atomic: changes files by Files.writeString(…), which are outside the transaction"
+                + " and would not be rolled back; change them when the call has returned, or by an Outbox,"
+                + " or add @BackedUp for their folder to this method")
         void withAFile(Path file) throws IOException {
             write(file);
         }
 
         @Atomic
-        @Expect(
-                "error: @Atomic: changes files by File.delete(…), RandomAccessFile.writeInt(…), new PrintWriter(…), which cannot"
-                        + " take part: they would stay as they are if the call fails; change them when it has returned, or by an"
-                        + " Outbox, or add @BackedUp for their folder to this method")
+        @Expect("error: @Atomic: changes files by File.delete(…), RandomAccessFile.writeInt(…), new"
+                + " PrintWriter(…), which are outside the transaction and would not be rolled back; change"
+                + " them when the call has returned, or by an Outbox, or add @BackedUp for their folder to"
+                + " this method")
         void withOlderFiles(File file) throws IOException {
             new PrintWriter(file, UTF_8).close();
             try (RandomAccessFile open = new RandomAccessFile(file, "rw")) {
@@ -87,17 +86,15 @@ final class AtomicCases {
 
         @Atomic
         @BackedUp("reports")
-        @Expect(
-                "warning: @Atomic: changes files by Files.writeString(…), which @BackedUp puts back if the call fails, but not if"
-                        + " the process ends in it; where that matters, use an Outbox")
+        @Expect("warning: @Atomic: changes files by Files.writeString(…), which @BackedUp restores if the"
+                + " call fails, but not if the process crashes during it; where that matters, use an Outbox")
         void withABackedUpFile(Path file) throws IOException {
             write(file);
         }
 
         @Atomic
-        @Expect(
-                "warning: @Atomic: may change files by Files.newByteChannel(…), which do not take part: they stay as they are if"
-                        + " the call fails; change them when it has returned")
+        @Expect("warning: @Atomic: may change files by Files.newByteChannel(…), which are outside the"
+                + " transaction and are not rolled back; change them when the call has returned")
         void withAChannel(Path file) throws IOException {
             Files.newByteChannel(file).close();
         }
@@ -115,18 +112,18 @@ final class AtomicCases {
         }
 
         @Atomic
-        @Expect(
-                "warning: @Atomic: changes a database by Statement.executeUpdate(…), which commits by itself; have it take part"
-                        + " by an AtomicDataSource of reknit-jdbc, or change it when the call has returned")
+        @Expect("warning: @Atomic: changes a database by Statement.executeUpdate(…), which commits"
+                + " separately; enlist it with an AtomicDataSource of reknit-jdbc, or change it when the"
+                + " call has returned")
         void withADatabase(Statement statement) throws SQLException {
             int unused = statement.executeUpdate("DELETE FROM accounts");
         }
 
         @Atomic
-        @Expect(
-                "warning: @Atomic: hands work to other threads by ExecutorService.submit(…), List.parallelStream(…), which do not"
-                        + " take part: what they change stays if the call fails, and they wait for the objects that it holds; do that"
-                        + " work in this thread, or when the call has returned")
+        @Expect("warning: @Atomic: hands work to other threads by ExecutorService.submit(…),"
+                + " List.parallelStream(…), which are outside the transaction: their changes are not rolled"
+                + " back, and they block on the objects that it holds; do that work in this thread, or when"
+                + " the call has returned")
         void withOthers(ExecutorService threads, List<StringBuilder> all) {
             var unused = threads.submit(() -> all.parallelStream().forEach(each -> each.append('a')));
             all.parallelStream().forEach(each -> each.append('b'));
@@ -134,9 +131,8 @@ final class AtomicCases {
 
         @Atomic
         @Hedge
-        @Expect(
-                "error: @Hedge: cannot go with @Atomic: attempts on one object exclude each other, so the second would only begin"
-                        + " when the first has ended; take one of the two off")
+        @Expect("error: @Hedge: cannot be combined with @Atomic: attempts on one object exclude each"
+                + " other, so the second would only begin when the first has ended; remove one of the two")
         void twice() {}
     }
 
@@ -161,8 +157,8 @@ final class AtomicCases {
 
         @Atomic
         @Journaled
-        @Expect("error: @Atomic: cannot go with @Journaled: an atomic call is durable when it returns;"
-                + " take @Journaled off")
+        @Expect("error: @Atomic: cannot be combined with @Journaled: an atomic call is durable when it"
+                + " returns; remove @Journaled")
         void both() {
             total++;
         }

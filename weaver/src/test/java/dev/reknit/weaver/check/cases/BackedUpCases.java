@@ -47,8 +47,8 @@ final class BackedUpCases {
 
         @Hedge
         @BackedUp("reports")
-        @Expect(
-                "error: @BackedUp: cannot go with @Hedge: two attempts would write the same files; take one of the two off")
+        @Expect("error: @BackedUp: cannot be combined with @Hedge: two attempts would write the same"
+                + " files; remove one of the two")
         void hedged() {}
     }
 }

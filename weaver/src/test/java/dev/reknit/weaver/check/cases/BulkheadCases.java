@@ -75,8 +75,8 @@ final class BulkheadCases {
         void threadWaits() {}
 
         @Bulkhead(waitingTaskQueue = 0, maxWait = 10)
-        @Expect("warning: @Bulkhead.maxWait = 10: has no effect with waitingTaskQueue = 0, where nobody may wait;"
-                + " set waitingTaskQueue")
+        @Expect("warning: @Bulkhead.maxWait = 10: has no effect with waitingTaskQueue = 0, which disables"
+                + " the queue; set waitingTaskQueue")
         void maxWait() {}
 
         @Bulkhead(maxWaitUnit = ChronoUnit.SECONDS)
@@ -85,8 +85,8 @@ final class BulkheadCases {
         void maxWaitUnit() {}
 
         @Bulkhead(value = 1, adaptive = true)
-        @Expect("warning: @Bulkhead.adaptive = true: has no effect with value = 1, below which no limit is;"
-                + " raise value, the upper bound")
+        @Expect("warning: @Bulkhead.adaptive = true: has no effect with value = 1, the lowest possible"
+                + " limit; raise value, the upper bound")
         void adaptive() {}
 
         @Bulkhead(value = 100, adaptive = true)

@@ -31,7 +31,7 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect("error: @Checkpointed: is static, so there is no object whose state could be restored;"
-                + " make it an instance method, or take the annotation off")
+                + " make it an instance method, or remove the annotation")
         static void ofClass() {}
 
         @Checkpointed
@@ -42,7 +42,8 @@ final class CheckpointedCases {
         }
 
         @Checkpointed(arguments = true)
-        @Expect("warning: @Checkpointed.arguments = true: has no effect, since none() has no parameters; take it out")
+        @Expect("warning: @Checkpointed.arguments = true: has no effect, since none() has no parameters;"
+                + " remove it")
         void none() {}
 
         @Checkpointed(arguments = true)
@@ -51,19 +52,20 @@ final class CheckpointedCases {
         void hopeless(String name, List<? extends Socket> sockets) {}
 
         @Checkpointed(restoreOn = {})
-        @Expect("error: @Checkpointed.restoreOn = {}: lists nothing, so the policy never acts; list classes or leave it"
-                + " out; allowed: one or more classes")
+        @Expect("error: @Checkpointed.restoreOn = {}: is empty, so the policy never applies; list classes"
+                + " or remove it; allowed: one or more classes")
         void nothing() {}
 
         @Checkpointed(restoreOn = IllegalStateException.class, skipOn = IllegalStateException.class)
-        @Expect("error: @Checkpointed.skipOn = {java.lang.IllegalStateException}: covers everything in restoreOn ="
-                + " {java.lang.IllegalStateException} and wins, so the policy never acts; narrow it or take it out")
+        @Expect("error: @Checkpointed.skipOn = {java.lang.IllegalStateException}: covers everything in"
+                + " restoreOn = {java.lang.IllegalStateException} and takes precedence, so the policy never"
+                + " applies; narrow it or remove it")
         void skipsAll() {}
 
         @Checkpointed(skipOn = IOException.class)
-        @Expect("warning: @Checkpointed.skipOn = java.io.IOException: is not declared by cannotOccur(), "
-                + "so it occurs only where code throws it all the same, as with"
-                + " @SneakyThrows; declare it with throws, or take it out here")
+        @Expect("warning: @Checkpointed.skipOn = java.io.IOException: is not declared by cannotOccur(), so"
+                + " it occurs only where code throws it undeclared, as with @SneakyThrows; declare it with"
+                + " throws, or remove it here")
         void cannotOccur() {}
     }
 
@@ -141,7 +143,7 @@ final class CheckpointedCases {
     static class Worker extends Thread {
         @Checkpointed
         @Expect("error: @Checkpointed: Worker is a dev.reknit.weaver.check.cases.CheckpointedCases$Worker, which is"
-                + " running code and has no way back, so it cannot be captured; move the state into a class of its"
+                + " running code and cannot be rolled back, so it cannot be captured; move the state into a class of its"
                 + " own")
         void change() {}
     }
@@ -173,12 +175,12 @@ final class CheckpointedCases {
         private int fine;
 
         @Ephemeral
-        @Expect("warning: @Ephemeral: has no effect on a static field, which is not part of an object's state;"
-                + " take it off")
+        @Expect("warning: @Ephemeral: has no effect on a static field, which is not part of an object's"
+                + " state; remove it")
         private static int shared;
 
         @Ephemeral
-        @Expect("warning: @Ephemeral: has no effect on a transient field, which is not captured anyway; take it off")
+        @Expect("warning: @Ephemeral: has no effect on a transient field, which is not captured anyway; remove it")
         private transient int passing;
     }
 }

@@ -18,9 +18,9 @@ final class CircuitBreakerCases {
     static class Hanging {
         @CircuitBreaker(failOn = IOException.class)
         @Timeout(50)
-        @Expect(
-                "warning: @CircuitBreaker.failOn = {java.io.IOException}: does not cover dev.reknit.TimeoutException, so a call that"
-                        + " @Timeout ends is no failure here; add it, or name it in skipOn")
+        @Expect("warning: @CircuitBreaker.failOn = {java.io.IOException}: does not cover"
+                + " dev.reknit.TimeoutException, so a call that times out does not count as a failure here;"
+                + " add it, or name it in skipOn")
         void failsOnlyWhereTheServerAnswers() throws IOException {}
 
         @CircuitBreaker(failOn = {IOException.class, TimeoutException.class})
@@ -104,8 +104,8 @@ final class CircuitBreakerCases {
         }
 
         @CircuitBreaker(failOn = {})
-        @Expect("error: @CircuitBreaker.failOn = {}: lists nothing, so the policy never acts;"
-                + " list classes or leave it out; allowed: one or more classes")
+        @Expect("error: @CircuitBreaker.failOn = {}: is empty, so the policy never applies; list classes"
+                + " or remove it; allowed: one or more classes")
         void failOnNothing() {}
 
         @CircuitBreaker(
@@ -114,15 +114,15 @@ final class CircuitBreakerCases {
         void onlySlowCalls() {}
 
         @CircuitBreaker(failOn = FileNotFoundException.class, skipOn = IOException.class)
-        @Expect("error: @CircuitBreaker.skipOn = {java.io.IOException}: covers everything in"
-                + " failOn = {java.io.FileNotFoundException} and wins, so the policy never acts;"
-                + " narrow it or take it out")
+        @Expect("error: @CircuitBreaker.skipOn = {java.io.IOException}: covers everything in failOn ="
+                + " {java.io.FileNotFoundException} and takes precedence, so the policy never applies;"
+                + " narrow it or remove it")
         void contradiction() throws IOException {}
 
         @CircuitBreaker(failOn = IOException.class)
-        @Expect("warning: @CircuitBreaker.failOn = java.io.IOException: is not declared by cannotOccur(), "
-                + "so it occurs only where code throws it all the same, as with"
-                + " @SneakyThrows; declare it with throws, or take it out here")
+        @Expect("warning: @CircuitBreaker.failOn = java.io.IOException: is not declared by cannotOccur(),"
+                + " so it occurs only where code throws it undeclared, as with @SneakyThrows; declare it"
+                + " with throws, or remove it here")
         void cannotOccur() {}
     }
 
@@ -131,13 +131,14 @@ final class CircuitBreakerCases {
         void right() {}
 
         @CircuitBreaker(name = "backend ")
-        @Expect("error: @CircuitBreaker.name = \"backend \": begins or ends with a blank, so it is easily taken for"
-                + " another; allowed: a name without blanks around it, or empty for none")
+        @Expect("error: @CircuitBreaker.name = \"backend \": begins or ends with whitespace, so it is"
+                + " easily mistaken for another; allowed: a name without surrounding whitespace, or empty"
+                + " for none")
         void blank() {}
 
         @CircuitBreaker(name = "backend", scope = BreakerScope.CLASS)
-        @Expect("warning: @CircuitBreaker.scope = CLASS: has no effect with name = \"backend\","
-                + " which is shared by all that bear it; take one of the two out")
+        @Expect("warning: @CircuitBreaker.scope = CLASS: has no effect with name = \"backend\", which is"
+                + " shared by all methods with that name; remove one of the two")
         void shared() {}
     }
 
@@ -191,9 +192,10 @@ final class CircuitBreakerCases {
 
         @CircuitBreaker(windowDuration = 10, windowDurationUnit = ChronoUnit.SECONDS)
         @Expect({
-            "warning: @CircuitBreaker.windowDuration = 10: has no effect with window = COUNT; write window = TIME, or take it out",
+            "warning: @CircuitBreaker.windowDuration = 10: has no effect with window = COUNT; write"
+                    + " window = TIME, or remove it",
             "warning: @CircuitBreaker.windowDurationUnit = SECONDS: has no effect with window = COUNT;"
-                    + " write window = TIME, or take it out"
+                    + " write window = TIME, or remove it"
         })
         void windowOfOutcomes() {}
 

@@ -34,7 +34,8 @@ final class ClassifyCases {
 
         @Hedge
         @Idempotent(false)
-        @Expect("error: @Hedge: cannot go with @Idempotent(false), which forbids a second attempt; remove @Hedge")
+        @Expect("error: @Hedge: cannot be combined with @Idempotent(false), which forbids a second"
+                + " attempt; remove @Hedge")
         void hedged() {}
 
         boolean isOutage(IOException failure) {

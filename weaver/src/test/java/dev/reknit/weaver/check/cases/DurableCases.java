@@ -73,8 +73,8 @@ final class DurableCases {
         "error: @Checkpointed.every = -1: is out of range; allowed: 0 or more",
         "error: @Checkpointed.interval = -2: is out of range; allowed: 0 or more, Checkpointed.AUTO",
         "error: @Checkpointed.keep = 0: is out of range; allowed: 1 or more",
-        "error: @Checkpointed.store = \" \": is no name; name a store, as reknit.store.<name>.folder does, or leave it out;"
-                + " allowed: the name of a store"
+        "error: @Checkpointed.store = \" \": is not a valid name; name a store, as"
+                + " reknit.store.<name>.folder does, or leave it out; allowed: the name of a store"
     })
     static class Ranges {}
 
@@ -138,10 +138,10 @@ final class DurableCases {
     static class LockedTill extends Locked {}
 
     @Checkpointed
-    @Expect(
-            "warning: @Checkpointed: may refer to a dev.reknit.weaver.check.cases.DurableCases$LockedAccount, which comes back without its"
-                    + " constructor, and so without lock, tries; set transient fields in a method with @AfterRecovery, or make them @Ephemeral if"
-                    + " null or 0 will do")
+    @Expect("warning: @Checkpointed: may refer to a"
+            + " dev.reknit.weaver.check.cases.DurableCases$LockedAccount, which is recovered without its"
+            + " constructor, and so without lock, tries; set transient fields in a method with"
+            + " @AfterRecovery, or make them @Ephemeral if null or 0 will do")
     static class WithTransientFields {
         private final transient ReentrantLock own = new ReentrantLock();
         private final List<LockedAccount> accounts = new ArrayList<>();
@@ -152,12 +152,17 @@ final class DurableCases {
 
     @Checkpointed
     @Expect({
-        "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Group.ALL, of which only the name is saved, so"
-                + " that changes of members are neither saved nor taken back; keep that in the durable object, or mark it @Ephemeral",
-        "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Node.NIL, which comes back as a copy, since its"
-                + " class has fields that are not final; do not compare it by ==, and use null or a field of the durable object in its place",
-        "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Size.SMALL, of which only the name is saved, so"
-                + " that changes of buyers, sold are neither saved nor taken back; keep that in the durable object, or mark it @Ephemeral"
+        "warning: @Checkpointed: may refer to"
+                + " dev.reknit.weaver.check.cases.DurableCases$Group.ALL, of which only the name is saved,"
+                + " so that changes of members are neither saved nor rolled back; keep that in the durable"
+                + " object, or mark it @Ephemeral",
+        "warning: @Checkpointed: may refer to dev.reknit.weaver.check.cases.DurableCases$Node.NIL,"
+                + " which is recovered as a copy, since its class has fields that are not final; do not"
+                + " compare it by ==, and use null or a field of the durable object in its place",
+        "warning: @Checkpointed: may refer to"
+                + " dev.reknit.weaver.check.cases.DurableCases$Size.SMALL, of which only the name is saved,"
+                + " so that changes of buyers, sold are neither saved nor rolled back; keep that in the"
+                + " durable object, or mark it @Ephemeral"
     })
     static class WithConstants {
         private final List<Size> sizes = new ArrayList<>();
@@ -171,9 +176,8 @@ final class DurableCases {
     }
 
     @Checkpointed
-    @Expect(
-            "error: @Checkpointed: has a constructor that writes limit after this(…), by when the object has its saved state;"
-                    + " pass it to the constructor that is called, and write it there")
+    @Expect("error: @Checkpointed: has a constructor that writes limit after this(…), when the saved"
+            + " state is already recovered; pass it to the constructor that is called, and write it there")
     static class Constructed {
         private final Constructed other;
         private int limit;
@@ -195,8 +199,8 @@ final class DurableCases {
     static class Unit {}
 
     @Checkpointed(restoreOn = {})
-    @Expect("error: @Checkpointed.restoreOn = {}: lists nothing, so the policy never acts; list classes or leave it"
-            + " out; allowed: one or more classes")
+    @Expect("error: @Checkpointed.restoreOn = {}: is empty, so the policy never applies; list classes"
+            + " or remove it; allowed: one or more classes")
     static class Nothing {}
 
     static class OnMethods {
@@ -209,34 +213,34 @@ final class DurableCases {
                 keep = 3,
                 recover = Recover.AUTO)
         @Expect({
-            "error: @Checkpointed.name = \"n\": is about objects, not about calls; write it where the class is annotated, or"
-                    + " leave it out; allowed: restoreOn, skipOn, arguments",
-            "error: @Checkpointed.store = \"s\": is about objects, not about calls; write it where the class is annotated, or"
-                    + " leave it out; allowed: restoreOn, skipOn, arguments",
-            "error: @Checkpointed.every = 1: is about objects, not about calls; write it where the class is annotated, or"
-                    + " leave it out; allowed: restoreOn, skipOn, arguments",
-            "error: @Checkpointed.interval = 2: is about objects, not about calls; write it where the class is annotated, or"
-                    + " leave it out; allowed: restoreOn, skipOn, arguments",
-            "error: @Checkpointed.intervalUnit = HOURS: is about objects, not about calls; write it where the class is"
-                    + " annotated, or leave it out; allowed: restoreOn, skipOn, arguments",
-            "error: @Checkpointed.keep = 3: is about objects, not about calls; write it where the class is annotated, or"
-                    + " leave it out; allowed: restoreOn, skipOn, arguments",
-            "error: @Checkpointed.recover = AUTO: is about objects, not about calls; write it where the class is annotated,"
-                    + " or leave it out; allowed: restoreOn, skipOn, arguments"
+            "error: @Checkpointed.name = \"n\": applies to objects, not to calls; move it to the"
+                    + " annotation of the class, or remove it; allowed: restoreOn, skipOn, arguments",
+            "error: @Checkpointed.store = \"s\": applies to objects, not to calls; move it to the"
+                    + " annotation of the class, or remove it; allowed: restoreOn, skipOn, arguments",
+            "error: @Checkpointed.every = 1: applies to objects, not to calls; move it to the"
+                    + " annotation of the class, or remove it; allowed: restoreOn, skipOn, arguments",
+            "error: @Checkpointed.interval = 2: applies to objects, not to calls; move it to the"
+                    + " annotation of the class, or remove it; allowed: restoreOn, skipOn, arguments",
+            "error: @Checkpointed.intervalUnit = HOURS: applies to objects, not to calls; move it to"
+                    + " the annotation of the class, or remove it; allowed: restoreOn, skipOn, arguments",
+            "error: @Checkpointed.keep = 3: applies to objects, not to calls; move it to the"
+                    + " annotation of the class, or remove it; allowed: restoreOn, skipOn, arguments",
+            "error: @Checkpointed.recover = AUTO: applies to objects, not to calls; move it to the"
+                    + " annotation of the class, or remove it; allowed: restoreOn, skipOn, arguments"
         })
         void change() {}
     }
 
     @Checkpointed
-    @Expect("error: @Checkpointed: is on an interface, which has no objects that change; annotate the class that has")
+    @Expect("error: @Checkpointed: is on an interface, which has no mutable instances; annotate a class that has")
     interface Face {}
 
     @Checkpointed
-    @Expect("error: @Checkpointed: is on an enum, which has no objects that change; annotate the class that has")
+    @Expect("error: @Checkpointed: is on an enum, which has no mutable instances; annotate a class that has")
     enum Kind {}
 
     @Checkpointed
-    @Expect("error: @Checkpointed: is on a record, which has no objects that change; annotate the class that has")
+    @Expect("error: @Checkpointed: is on a record, which has no mutable instances; annotate a class that has")
     record Pair(int one, int other) {}
 
     @Checkpointed
@@ -264,13 +268,13 @@ final class DurableCases {
 
     @Checkpointed
     @Expect({
-        "error: @Checkpointed: Holder.listed is a dev.reknit.weaver.check.cases.DurableCases$Listed, which extends"
-                + " java.util.ArrayList with what that holds, so it cannot be saved; make Holder.listed @Ephemeral or"
-                + " transient",
-        "error: @Checkpointed: Holder.lock is a java.util.concurrent.locks.ReentrantLock, which is no data, so it cannot be"
-                + " saved; make Holder.lock @Ephemeral or transient",
-        "error: @Checkpointed: Holder.service is a java.util.concurrent.ExecutorService, which is no data, so it cannot be"
-                + " saved; make Holder.service @Ephemeral or transient",
+        "error: @Checkpointed: Holder.listed is a"
+                + " dev.reknit.weaver.check.cases.DurableCases$Listed, which extends java.util.ArrayList and"
+                + " inherits its state, so it cannot be saved; make Holder.listed @Ephemeral or transient",
+        "error: @Checkpointed: Holder.lock is a java.util.concurrent.locks.ReentrantLock, which is"
+                + " not data, so it cannot be saved; make Holder.lock @Ephemeral or transient",
+        "error: @Checkpointed: Holder.service is a java.util.concurrent.ExecutorService, which is"
+                + " not data, so it cannot be saved; make Holder.service @Ephemeral or transient",
         "error: @Checkpointed: Holder.sockets[] is a java.net.Socket, which is connected to something outside, so it cannot"
                 + " be saved; make Holder.sockets @Ephemeral or transient"
     })
@@ -332,8 +336,8 @@ final class DurableCases {
 
     @Checkpointed
     @Expect("error: @Checkpointed: objects of com.acme.Old in the store could be of"
-            + " dev.reknit.weaver.check.cases.DurableCases$One or of dev.reknit.weaver.check.cases.DurableCases$Other; take"
-            + " that out of one's @FormerNames")
+            + " dev.reknit.weaver.check.cases.DurableCases$One or of"
+            + " dev.reknit.weaver.check.cases.DurableCases$Other; remove the name from one @FormerNames")
     static class Both {
         private One one;
         private Other other;
@@ -342,27 +346,27 @@ final class DurableCases {
     static class Names {
         @FormerNames({"was", "old"})
         @Expect({
-            "error: @FormerNames.value = {\"was\", \"old\"}: has was, which is a name of second, too; take it out of one of"
-                    + " the two",
-            "error: @FormerNames.value = {\"was\", \"old\"}: has old, which is a name of old, too; take it out of one of the"
-                    + " two"
+            "error: @FormerNames.value = {\"was\", \"old\"}: has was, which is a name of second, too;"
+                    + " remove it from one of the two",
+            "error: @FormerNames.value = {\"was\", \"old\"}: has old, which is a name of old, too;"
+                    + " remove it from one of the two"
         })
         private int first;
 
         @FormerNames("was")
-        @Expect(
-                "error: @FormerNames.value = {\"was\"}: has was, which is a name of first, too; take it out of one of the two")
+        @Expect("error: @FormerNames.value = {\"was\"}: has was, which is a name of first, too; remove it"
+                + " from one of the two")
         private int second;
 
         private int old;
 
         @FormerNames("x y")
-        @Expect(
-                "error: @FormerNames.value = \"x y\": is no name; take it out; allowed: names as they were in the source")
+        @Expect("error: @FormerNames.value = \"x y\": is not a valid name; remove it; allowed: names as"
+                + " they were in the source")
         private int blank;
 
         @FormerNames("z")
-        @Expect("warning: @FormerNames: has no effect on a field that is not saved; take it off")
+        @Expect("warning: @FormerNames: has no effect on a field that is not saved; remove it")
         private transient int passing;
     }
 
@@ -372,17 +376,18 @@ final class DurableCases {
         private final String name = "";
 
         @Key
-        @Expect(
-                "error: @Key: is on a second field, beside DurableCases$Keys.name; keep one, of both together if need be")
+        @Expect("error: @Key: is on a second field, beside DurableCases$Keys.name; use one key, combining"
+                + " both if necessary")
         private final Color color = Color.RED;
 
         @Key
         @Expect({
-            "error: @Key: is on a field that is not final, but what tells objects apart is an object's own and stays; make"
-                    + " it a final instance field",
-            "error: @Key: is on a double, which has no text that tells objects apart; use one of String, UUID, whole"
-                    + " numbers, char, enums",
-            "error: @Key: is on a second field, beside DurableCases$Keys.name; keep one, of both together if need be"
+            "error: @Key: is on a field that is not final, but a key must identify one object and"
+                    + " never change; make it a final instance field",
+            "error: @Key: is on a double, which has no unique string form; use one of String, UUID,"
+                    + " whole numbers, char, enums",
+            "error: @Key: is on a second field, beside DurableCases$Keys.name; use one key, combining"
+                    + " both if necessary"
         })
         private double number;
     }
@@ -390,8 +395,8 @@ final class DurableCases {
     @Checkpointed
     static class KeyBelow extends Keys {
         @Key
-        @Expect(
-                "error: @Key: is on a second field, beside DurableCases$Keys.name; keep one, of both together if need be")
+        @Expect("error: @Key: is on a second field, beside DurableCases$Keys.name; use one key, combining"
+                + " both if necessary")
         private final long id = 1;
     }
 
@@ -401,10 +406,9 @@ final class DurableCases {
     }
 
     @Checkpointed
-    @Expect(
-            "warning: @Checkpointed: keeps in mailer what its constructor is given, and recovery makes that what it was when it"
-                    + " was saved; mark the field @Ephemeral if it is a service, or make the object in the constructor if it is"
-                    + " state")
+    @Expect("warning: @Checkpointed: keeps in mailer a constructor argument, which recovery overwrites"
+            + " with the saved state; mark the field @Ephemeral if it is a service, or create the object"
+            + " in the constructor if it is state")
     static class WithServices {
         private final Mailer mailer;
 
@@ -433,10 +437,18 @@ final class DurableCases {
 
     @Checkpointed
     @Expect({
-        "warning: @Checkpointed: has a constructor that binds something to the object in viewed, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery",
-        "warning: @Checkpointed: has a constructor that binds something to the object in wrapped, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery",
-        "warning: @Checkpointed: has a constructor that binds something to the object in heard, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery",
-        "warning: @Checkpointed: has a constructor that binds something to the object in counted, which recovery replaces, so that what goes to the first one is lost; make the field final, or bind it in a method with @AfterRecovery"
+        "warning: @Checkpointed: has a constructor that binds something to the object in viewed,"
+                + " which recovery replaces, so writes to the original are lost; make the field final, or"
+                + " bind it in a method with @AfterRecovery",
+        "warning: @Checkpointed: has a constructor that binds something to the object in wrapped,"
+                + " which recovery replaces, so writes to the original are lost; make the field final, or"
+                + " bind it in a method with @AfterRecovery",
+        "warning: @Checkpointed: has a constructor that binds something to the object in heard,"
+                + " which recovery replaces, so writes to the original are lost; make the field final, or"
+                + " bind it in a method with @AfterRecovery",
+        "warning: @Checkpointed: has a constructor that binds something to the object in counted,"
+                + " which recovery replaces, so writes to the original are lost; make the field final, or"
+                + " bind it in a method with @AfterRecovery"
     })
     @SuppressWarnings({"FieldCanBeFinal", "UnusedVariable", "FutureReturnValueIgnored"})
     static class Bound {

@@ -76,12 +76,12 @@ final class FallbackCases {
 
     static class Wrong {
         @Fallback
-        @Expect("error: @Fallback: says no fallback; give fallbackMethod, value or lastKnownGood")
+        @Expect("error: @Fallback: specifies no fallback; set fallbackMethod, value or lastKnownGood")
         void neither() {}
 
         @Fallback(value = Handlers.Good.class, fallbackMethod = "neither")
-        @Expect("error: @Fallback.value = dev.reknit.weaver.check.cases.FallbackCases$Handlers$Good: stands beside"
-                + " fallbackMethod = \"neither\"; give one of the two")
+        @Expect("error: @Fallback.value = dev.reknit.weaver.check.cases.FallbackCases$Handlers$Good: is"
+                + " combined with fallbackMethod = \"neither\"; set only one of the two")
         void both() {}
 
         @Fallback(fallbackMethod = "cahced")
@@ -94,9 +94,9 @@ final class FallbackCases {
         }
 
         @Fallback(fallbackMethod = "cached")
-        @Expect("error: @Fallback.fallbackMethod = \"cached\": does not fit: found String cached(int),"
-                + " static void cached(); allowed: String cached(String), String cached(String, Throwable)"
-                + " or with a class of failures instead of Throwable")
+        @Expect("error: @Fallback.fallbackMethod = \"cached\": has the wrong signature: found String"
+                + " cached(int), static void cached(); allowed: String cached(String), String cached(String,"
+                + " Throwable) or with a class of failures instead of Throwable")
         String parameters(String article) {
             return "";
         }
@@ -147,29 +147,29 @@ final class FallbackCases {
         }
 
         @Fallback(fallbackMethod = "b")
-        @Expect("error: @Fallback.fallbackMethod = \"b\": leads back: a() > b() > a();"
-                + " take @Fallback off one of them")
+        @Expect("error: @Fallback.fallbackMethod = \"b\": forms a cycle: a() > b() > a(); remove @Fallback"
+                + " from one of them")
         String a() {
             return "";
         }
 
         @Fallback(fallbackMethod = "a")
-        @Expect("error: @Fallback.fallbackMethod = \"a\": leads back: b() > a() > b();"
-                + " take @Fallback off one of them")
+        @Expect("error: @Fallback.fallbackMethod = \"a\": forms a cycle: b() > a() > b(); remove @Fallback"
+                + " from one of them")
         String b() {
             return "";
         }
 
         @Fallback(fallbackMethod = "back")
-        @Expect("error: @Fallback.fallbackMethod = \"back\": leads back: c(Exception) > back(Exception) > c(Exception);"
-                + " take @Fallback off one of them")
+        @Expect("error: @Fallback.fallbackMethod = \"back\": forms a cycle: c(Exception) > back(Exception)"
+                + " > c(Exception); remove @Fallback from one of them")
         String c(Exception failure) {
             return "";
         }
 
         @Fallback(fallbackMethod = "c")
-        @Expect("error: @Fallback.fallbackMethod = \"c\": leads back: back(Exception) > c(Exception) > back(Exception);"
-                + " take @Fallback off one of them")
+        @Expect("error: @Fallback.fallbackMethod = \"c\": forms a cycle: back(Exception) > c(Exception) >"
+                + " back(Exception); remove @Fallback from one of them")
         String back(Exception failure) {
             return "";
         }
@@ -202,25 +202,25 @@ final class FallbackCases {
                 fallbackMethod = "d",
                 applyOn = {})
         @Expect({
-            "error: @Fallback.applyOn = {}: lists nothing, so the policy never acts; list classes or leave it out;"
-                    + " allowed: one or more classes",
+            "error: @Fallback.applyOn = {}: is empty, so the policy never applies; list classes or"
+                    + " remove it; allowed: one or more classes",
         })
         String appliesToNothing(Exception given) {
             return "";
         }
 
         @Fallback(fallbackMethod = "plain", applyOn = IllegalStateException.class, skipOn = RuntimeException.class)
-        @Expect("error: @Fallback.skipOn = {java.lang.RuntimeException}: covers everything in"
-                + " applyOn = {java.lang.IllegalStateException} and wins, so the policy never acts;"
-                + " narrow it or take it out")
+        @Expect("error: @Fallback.skipOn = {java.lang.RuntimeException}: covers everything in applyOn ="
+                + " {java.lang.IllegalStateException} and takes precedence, so the policy never applies;"
+                + " narrow it or remove it")
         String skipsAll() {
             return "";
         }
 
         @Fallback(fallbackMethod = "plain", applyOn = IOException.class)
-        @Expect("warning: @Fallback.applyOn = java.io.IOException: is not declared by cannotOccur(), "
-                + "so it occurs only where code throws it all the same, as with"
-                + " @SneakyThrows; declare it with throws, or take it out here")
+        @Expect("warning: @Fallback.applyOn = java.io.IOException: is not declared by cannotOccur(), so it"
+                + " occurs only where code throws it undeclared, as with @SneakyThrows; declare it with"
+                + " throws, or remove it here")
         String cannotOccur() {
             return "";
         }
@@ -236,9 +236,9 @@ final class FallbackCases {
             return "";
         }
 
-        @Expect("error: @Fallback.fallbackMethod = \"cached\": is the guarded method itself; make it private, so that"
-                + " the annotation of the class is not for it; allowed: String cached(), String cached(Throwable)"
-                + " or with a class of failures instead of Throwable")
+        @Expect("error: @Fallback.fallbackMethod = \"cached\": is the guarded method itself; make it"
+                + " private, so that the annotation of the class does not apply to it; allowed: String"
+                + " cached(), String cached(Throwable) or with a class of failures instead of Throwable")
         String cached() {
             return "";
         }
@@ -365,10 +365,9 @@ final class FallbackCases {
         }
 
         @Fallback(Inner.class)
-        @Expect(
-                "error: @Fallback.value = dev.reknit.weaver.check.cases.FallbackCases$Handlers$Inner: is an inner class,"
-                        + " so each handler would belong to an object of the class around it; declare it static;"
-                        + " allowed: a concrete class")
+        @Expect("error: @Fallback.value = dev.reknit.weaver.check.cases.FallbackCases$Handlers$Inner: is"
+                + " an inner class, which needs an enclosing instance; declare it static; allowed: a"
+                + " concrete class")
         String inner() {
             return "";
         }
@@ -419,7 +418,7 @@ final class FallbackCases {
         }
 
         @Fallback(lastKnownGood = true)
-        @Expect("error: @Fallback.lastKnownGood = true: stands on a method that returns nothing to keep; take it off")
+        @Expect("error: @Fallback.lastKnownGood = true: is on a method that returns nothing to cache; remove it")
         void nothing() {}
 
         @Fallback(lastKnownGood = true, maxAge = -1)
@@ -436,8 +435,10 @@ final class FallbackCases {
 
         @Fallback(fallbackMethod = "right", maxAge = 1, maxWeight = 2)
         @Expect({
-            "warning: @Fallback.maxAge = 1: has no effect without lastKnownGood; write lastKnownGood = true, or take it out",
-            "warning: @Fallback.maxWeight = 2: has no effect without lastKnownGood; write lastKnownGood = true, or take it out"
+            "warning: @Fallback.maxAge = 1: has no effect without lastKnownGood; write lastKnownGood ="
+                    + " true, or remove it",
+            "warning: @Fallback.maxWeight = 2: has no effect without lastKnownGood; write"
+                    + " lastKnownGood = true, or remove it"
         })
         String off() {
             return "";

@@ -57,13 +57,13 @@ final class HedgeCases {
 
         @Hedge
         @Checkpointed
-        @Expect("error: @Hedge: cannot go with @Checkpointed: attempts on one object exclude each other, so the second"
-                + " would only begin when the first has ended; take one of the two off")
+        @Expect("error: @Hedge: cannot be combined with @Checkpointed: attempts on one object exclude each"
+                + " other, so the second would only begin when the first has ended; remove one of the two")
         void restored() {}
 
         @Hedge
-        @Expect("error: @Hedge: cannot go with synchronized: the second attempt would only begin when the first has"
-                + " ended; lock what must be exclusive inside the method")
+        @Expect("error: @Hedge: cannot be combined with synchronized: the second attempt would only begin"
+                + " when the first has ended; lock what must be exclusive inside the method")
         synchronized void exclusive() {}
     }
 
@@ -77,15 +77,15 @@ final class HedgeCases {
 
     static class InTransactions implements Store {
         @Hedge
-        @Expect(
-                "warning: @Hedge: makes its second attempt on another thread, where the transaction of @Transactional is"
-                        + " not: what that attempt writes stays when the call fails; begin the transaction inside the method")
+        @Expect("warning: @Hedge: runs its second attempt on another thread, outside the transaction of"
+                + " @Transactional: its writes are not rolled back when the call fails; begin the"
+                + " transaction inside the method")
         void saves() {}
 
         @Hedge
-        @Expect(
-                "warning: @Hedge: makes its second attempt on another thread, where the transaction of @Transactional is"
-                        + " not: what that attempt writes stays when the call fails; begin the transaction inside the method")
+        @Expect("warning: @Hedge: runs its second attempt on another thread, outside the transaction of"
+                + " @Transactional: its writes are not rolled back when the call fails; begin the"
+                + " transaction inside the method")
         CompletionStage<String> savesLater() {
             return new CompletableFuture<>();
         }

@@ -35,15 +35,13 @@ final class JournaledCases {
 
     static class Undurable {
         @Key
-        @Expect(
-                "error: @Key: is on a field of a class that is not @Checkpointed as a whole; annotate the class, or take"
-                        + " this off")
+        @Expect("error: @Key: is on a field of a class that is not @Checkpointed at class level; annotate"
+                + " the class, or remove this")
         private final String name = "";
 
         @Journaled
-        @Expect(
-                "error: @Journaled: is on a method of a class that is not @Checkpointed as a whole, so its objects are in no"
-                        + " store; annotate the class")
+        @Expect("error: @Journaled: is on a method of a class that is not @Checkpointed at class level, so"
+                + " its objects are in no store; annotate the class")
         void change() {}
     }
 
@@ -61,9 +59,9 @@ final class JournaledCases {
 
     static class Heir extends Base<String> {
         @Override
-        @Expect(
-                "warning: @Journaled: not applied: it is on dev.reknit.weaver.check.cases.JournaledCases$Base.save(Object), which"
-                        + " this overrides, so it does not hold for what is changed here; annotate this method, too")
+        @Expect("warning: @Journaled: not applied: it is on"
+                + " dev.reknit.weaver.check.cases.JournaledCases$Base.save(Object), which this overrides, so"
+                + " it does not cover the changes made here; annotate this method, too")
         void save(String value) {}
 
         @Override
@@ -84,9 +82,8 @@ final class JournaledCases {
         static void ofClass() {}
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: calls wait(), and keeps out the journaled calls on the object that could notify it; wait"
-                        + " before, in a method that is not journaled")
+        @Expect("warning: @Journaled: calls wait(), and blocks the journaled calls on the object that"
+                + " could notify it; wait before, in a method that is not journaled")
         synchronized void locked() throws InterruptedException {
             while (count == 0) {
                 wait();
@@ -99,19 +96,18 @@ final class JournaledCases {
 
         @Journaled
         @Checkpointed(arguments = true)
-        @Expect(
-                "error: @Journaled: cannot go with @Checkpointed on the method: a call that throws did not happen, whatever it"
-                        + " threw; take @Checkpointed off the method")
+        @Expect("error: @Journaled: cannot be combined with @Checkpointed on the method: a call that"
+                + " throws is rolled back, whatever it threw; remove @Checkpointed from the method")
         void both(List<String> names) {}
 
         @Journaled
         @Expect({
-            "error: @Journaled: argument 1 is a java.util.function.Supplier, which is code and cannot be written; pass what"
-                    + " it works with",
-            "error: @Journaled: argument 2 is a java.lang.Runnable, which is code and cannot be written; pass what it works"
-                    + " with",
-            "error: @Journaled: argument 4 is a java.util.concurrent.locks.ReentrantLock, which is no data, so it cannot be"
-                    + " saved; change parameter 4",
+            "error: @Journaled: argument 1 is a java.util.function.Supplier, which is code and cannot"
+                    + " be saved; pass its data instead",
+            "error: @Journaled: argument 2 is a java.lang.Runnable, which is code and cannot be saved;"
+                    + " pass its data instead",
+            "error: @Journaled: argument 4 is a java.util.concurrent.locks.ReentrantLock, which is not"
+                    + " data, so it cannot be saved; change parameter 4",
             "error: @Journaled: argument 3[] is a java.net.Socket, which is connected to something outside, so it cannot be"
                     + " saved; change parameter 3"
         })
@@ -139,23 +135,20 @@ final class JournaledCases {
 
         @Journaled
         @Timeout(mode = TimeoutMode.ABANDON)
-        @Expect(
-                "error: @Timeout.mode = ABANDON: cannot go with @Checkpointed: the abandoned attempt would go on changing the"
-                        + " state that is being restored; use INTERRUPT")
+        @Expect("error: @Timeout.mode = ABANDON: cannot be combined with @Checkpointed: the abandoned"
+                + " attempt would keep changing the state that is being restored; use INTERRUPT")
         void abandoned() {}
 
-        @Expect(
-                "warning: @Checkpointed: writes count, and is not @Journaled as others are: what it changes is not safe when it"
-                        + " returns, but with the next journaled call or checkpoint; annotate it, too")
+        @Expect("warning: @Checkpointed: writes count, and is not @Journaled as others are: its changes"
+                + " become durable only with the next journaled call or checkpoint; annotate it, too")
         void unwritten() {
             count++;
         }
     }
 
     @Checkpointed
-    @Expect(
-            "warning: @Checkpointed: asks Clock.offset(clock, duration), which gives something else when the call is run again; let the"
-                    + " caller ask, and pass what it got")
+    @Expect("warning: @Checkpointed: asks Clock.offset(clock, duration), which returns a different"
+            + " value when the call is replayed; read the value in the caller, and pass it as an argument")
     static class Helped {
         private long time;
 
@@ -185,16 +178,16 @@ final class JournaledCases {
         private long value;
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses what is not saved (prices), and does so again when the call is run again after a crash, before"
-                        + " the object's @AfterRecovery; let the caller do that, or use @Atomic in place of @Journaled, which saves values and never runs again")
+        @Expect("warning: @Journaled: uses fields that are not saved (prices), and does so again when the"
+                + " call is replayed after a crash, before the object's @AfterRecovery; let the caller do"
+                + " that, or use @Atomic in place of @Journaled, which saves values and is never replayed")
         void ask() {
             value = prices.getAsInt();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: reaches files, and does so again when the call is run again after a crash; let the caller do that, or use an Outbox")
+        @Expect("warning: @Journaled: reaches files, and does so again when the call is replayed after a"
+                + " crash; let the caller do that, or use an Outbox")
         void measure(String file) {
             value = new File(file).length();
         }
@@ -230,17 +223,17 @@ final class JournaledCases {
         record Lot(int number) {}
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: may go through players, whose keys have no hashCode of their own, so that a HashMap or HashSet"
-                        + " has another order in each process: the call is saved as values, and replicas may differ; use a LinkedHashMap, LinkedHashSet or EnumMap")
+        @Expect("warning: @Journaled: may iterate over players, whose keys do not override hashCode, so"
+                + " that a HashMap or HashSet has another order in each process: the call is saved as"
+                + " values, and replicas may differ; use a LinkedHashMap, LinkedHashSet or EnumMap")
         void drawPlayer() {
             drawn = players.values().iterator().next();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: may go through prizes, whose keys have no hashCode of their own, so that a HashMap or HashSet"
-                        + " has another order in each process: the call is saved as values, and replicas may differ; use a LinkedHashMap, LinkedHashSet or EnumMap")
+        @Expect("warning: @Journaled: may iterate over prizes, whose keys do not override hashCode, so"
+                + " that a HashMap or HashSet has another order in each process: the call is saved as"
+                + " values, and replicas may differ; use a LinkedHashMap, LinkedHashSet or EnumMap")
         void drawPrize() {
             prizes.forEach((prize, text) -> drawn = text);
         }
@@ -271,8 +264,9 @@ final class JournaledCases {
         private final List<String> turns = new ArrayList<>();
 
         @Journaled
-        @Expect("warning: @Journaled: goes through DAYS: a Set.of or Map.of has another order in each process, so the"
-                + " call is saved as values, and replicas may differ; use a List.of, LinkedHashSet or TreeMap")
+        @Expect("warning: @Journaled: iterates over DAYS: a Set.of or Map.of has another order in each"
+                + " process, so the call is saved as values, and replicas may differ; use a List.of,"
+                + " LinkedHashSet or TreeMap")
         void byLoop() {
             for (String each : DAYS) {
                 turns.add(each);
@@ -280,23 +274,25 @@ final class JournaledCases {
         }
 
         @Journaled
-        @Expect("warning: @Journaled: goes through hours: a Set.of or Map.of has another order in each process, so the"
-                + " call is saved as values, and replicas may differ; use a List.of, LinkedHashSet or TreeMap")
+        @Expect("warning: @Journaled: iterates over hours: a Set.of or Map.of has another order in each"
+                + " process, so the call is saved as values, and replicas may differ; use a List.of,"
+                + " LinkedHashSet or TreeMap")
         void byLambda() {
             hours.forEach((name, from) -> turns.add(name));
         }
 
         @Journaled
-        @Expect("warning: @Journaled: goes through hours: a Set.of or Map.of has another order in each process, so the"
-                + " call is saved as values, and replicas may differ; use a List.of, LinkedHashSet or TreeMap")
+        @Expect("warning: @Journaled: iterates over hours: a Set.of or Map.of has another order in each"
+                + " process, so the call is saved as values, and replicas may differ; use a List.of,"
+                + " LinkedHashSet or TreeMap")
         void byCopyOfAView() {
             turns.addAll(hours.keySet());
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: goes through Set.of(…): a Set.of or Map.of has another order in each process, so the"
-                        + " call is saved as values, and replicas may differ; use a List.of, LinkedHashSet or TreeMap")
+        @Expect("warning: @Journaled: iterates over Set.of(…): a Set.of or Map.of has another order in"
+                + " each process, so the call is saved as values, and replicas may differ; use a List.of,"
+                + " LinkedHashSet or TreeMap")
         void madeInPlace(String one, String other) {
             turns.add(Set.of(one, other).iterator().next());
         }
@@ -338,35 +334,37 @@ final class JournaledCases {
         private int count;
 
         @Journaled
-        @Expect("warning: @Journaled: uses the static field Tickets.next, which is no part of the object and may hold"
-                + " something else when the call is run again; make it a field of the object, or let the caller pass"
-                + " what it needs")
+        @Expect("warning: @Journaled: uses the static field Tickets.next, which is not part of the object"
+                + " and may hold something else when the call is replayed; make it a field of the object, or"
+                + " pass the value as an argument")
         void open(String text) {
             texts.put(++next, text);
         }
 
         @Journaled
-        @Expect("warning: @Journaled: uses the static field Numbers.last, which is no part of the object and may hold"
-                + " something else when the call is run again; make it a field of the object, or let the caller pass"
-                + " what it needs")
+        @Expect("warning: @Journaled: uses the static field Numbers.last, which is not part of the object"
+                + " and may hold something else when the call is replayed; make it a field of the object, or"
+                + " pass the value as an argument")
         void openLater(List<String> all) {
             all.forEach(each -> put(Numbers.next(), each));
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: calls Customers.points(…), of another durable object, which may answer otherwise, or change twice, when"
-                        + " the call is run again; let the caller ask, and pass what it got, or change both in an @Atomic method")
+        @Expect("warning: @Journaled: calls Customers.points(…), of another durable object, which may"
+                + " return a different value, or change twice, when the call is replayed; read the value in"
+                + " the caller, and pass it as an argument, or change both in an @Atomic method")
         void note(String name) {
             put(customers.points(name), name);
         }
 
         @Journaled
         @Expect({
-            "warning: @Journaled: constructs a Customers, another durable object, which may be there already, or deleted, when the call is run"
-                    + " again; let the caller construct it, or use an @Atomic method",
-            "warning: @Journaled: uses Customers.points, of another durable object, which may answer otherwise, or change twice, when"
-                    + " the call is run again; let the caller ask, and pass what it got, or change both in an @Atomic method"
+            "warning: @Journaled: constructs a Customers, another durable object, which may already"
+                    + " exist, or be deleted, when the call is replayed; let the caller construct it, or use an"
+                    + " @Atomic method",
+            "warning: @Journaled: uses Customers.points, of another durable object, which may return a"
+                    + " different value, or change twice, when the call is replayed; read the value in the"
+                    + " caller, and pass it as an argument, or change both in an @Atomic method"
         })
         void welcome(String name) {
             new Customers().points.put(name, 1);
@@ -446,57 +444,63 @@ final class JournaledCases {
         private long last;
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses the static field WithHelpers.DICE, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        @Expect("warning: @Journaled: uses the static field WithHelpers.DICE, which is not part of the"
+                + " object and may hold something else when the call is replayed; make it a field of the"
+                + " object, or pass the value as an argument")
         void roll() {
             last = DICE.nextInt();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses the static field Counters.IDS, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        @Expect("warning: @Journaled: uses the static field Counters.IDS, which is not part of the object"
+                + " and may hold something else when the call is replayed; make it a field of the object, or"
+                + " pass the value as an argument")
         void byFinalCounter() {
             last = Counters.id();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses the static field Counters.last, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        @Expect("warning: @Journaled: uses the static field Counters.last, which is not part of the object"
+                + " and may hold something else when the call is replayed; make it a field of the object, or"
+                + " pass the value as an argument")
         void byCounter() {
             last = Counters.next();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: reads a system property in WithHelpers, which may be another when the call is run again; let the caller read it, and pass what it got")
+        @Expect("warning: @Journaled: reads a system property in WithHelpers, which may differ when the"
+                + " call is replayed; let the caller read it, and pass the result")
         void byProperty() {
             last = Long.getLong("first", 0);
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: reads a system property in Counters, which may be another when the call is run again; let the caller read it, and pass what it got")
+        @Expect("warning: @Journaled: reads a system property in Counters, which may differ when the call"
+                + " is replayed; let the caller read it, and pass the result")
         void byPropertyOfAHelper() {
             last = Counters.prefix().length();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: asks ThreadLocalRandom.current() in Counters, which gives something else when the call is run again; let the caller ask, and pass what it got")
+        @Expect("warning: @Journaled: asks ThreadLocalRandom.current() in Counters, which returns a"
+                + " different value when the call is replayed; read the value in the caller, and pass it as"
+                + " an argument")
         void byChance() {
             last = Counters.any();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses the static field Counters.USER, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        @Expect("warning: @Journaled: uses the static field Counters.USER, which is not part of the object"
+                + " and may hold something else when the call is replayed; make it a field of the object, or"
+                + " pass the value as an argument")
         void byThread() {
             last = Counters.user().length();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses the static field Counters.chosenFormat, which is no part of the object and may hold something else when the call is run again; make it a field of the object, or let the caller pass what it needs")
+        @Expect("warning: @Journaled: uses the static field Counters.chosenFormat, which is not part of"
+                + " the object and may hold something else when the call is replayed; make it a field of the"
+                + " object, or pass the value as an argument")
         void byFormatThatIsNotFinal() {
             last = Counters.chosenFormat.get().format(last).length();
         }
@@ -512,36 +516,41 @@ final class JournaledCases {
         private long last;
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses Library.token(…), which may ask for chance. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
+        @Expect("warning: @Journaled: uses Library.token(…), which may read chance. Libraries are not"
+                + " recorded, so it may return a different value when the call is replayed; read the value"
+                + " in the caller, and pass it as an argument")
         void byChance() {
             last = Library.token();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses Library.now(…), which may ask for the time. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
+        @Expect("warning: @Journaled: uses Library.now(…), which may read the time. Libraries are not"
+                + " recorded, so it may return a different value when the call is replayed; read the value"
+                + " in the caller, and pass it as an argument")
         void byClockBehindAnInterface() {
             last = Library.now();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses Library.serial(…), which may ask for the time. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
+        @Expect("warning: @Journaled: uses Library.serial(…), which may read the time. Libraries are not"
+                + " recorded, so it may return a different value when the call is replayed; read the value"
+                + " in the caller, and pass it as an argument")
         void byLambdaOfAConstant() {
             last = Library.serial();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses new Stamp(…), which may ask for the time. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
+        @Expect("warning: @Journaled: uses new Stamp(…), which may read the time. Libraries are not"
+                + " recorded, so it may return a different value when the call is replayed; read the value"
+                + " in the caller, and pass it as an argument")
         void byConstructor() {
             last = new Library.Stamp().millis();
         }
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: uses Library.token(…), which may ask for chance. Libraries are not recorded, so it may give something else when the call is run again; let the caller ask, and pass what it got")
+        @Expect("warning: @Journaled: uses Library.token(…), which may read chance. Libraries are not"
+                + " recorded, so it may return a different value when the call is replayed; read the value"
+                + " in the caller, and pass it as an argument")
         void byHelper() {
             last = Tokens.next();
         }
@@ -568,9 +577,9 @@ final class JournaledCases {
         private double sum;
 
         @Journaled
-        @Expect(
-                "warning: @Journaled: asks for chance, and hands work to other threads by IntStream.parallel(…). What those get is not"
-                        + " recorded, and is something else when the call is run again; ask in this thread")
+        @Expect("warning: @Journaled: reads chance, and hands work to other threads by"
+                + " IntStream.parallel(…). Their inputs are not recorded, and differ when the call is"
+                + " replayed; read the value in this thread")
         void draw() {
             sum = IntStream.range(0, 9)
                     .parallel()

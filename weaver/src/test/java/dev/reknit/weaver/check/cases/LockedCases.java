@@ -51,8 +51,8 @@ final class LockedCases {
         void nobody() {}
 
         @LeaderOnly("cleaner")
-        @Expect("error: @LeaderOnly: is for methods without a result, since where another program leads, there is none;"
-                + " make it void, or take @Locked")
+        @Expect("error: @LeaderOnly: is for methods without a result, since calls are skipped unless this"
+                + " process is the leader; make it void, or use @Locked")
         int count() {
             return 1;
         }

@@ -110,10 +110,11 @@ final class RedundantCases {
         @Expect({
             "error: @Redundant: @Probe.interval = 0 on health() of"
                     + " dev.reknit.weaver.check.cases.RedundantCases$WronglyProbed is out of range; allowed: 1 or more",
-            "error: @Redundant: @Probe on text() of dev.reknit.weaver.check.cases.RedundantCases$WronglyProbed: the method"
-                    + " cannot be asked; give it no parameters, and the result boolean, void, InetSocketAddress or URI",
-            "error: @Redundant: dev.reknit.weaver.check.cases.RedundantCases$WronglyProbed has 2 methods with @Probe; take"
-                    + " all but one off"
+            "error: @Redundant: @Probe on text() of"
+                    + " dev.reknit.weaver.check.cases.RedundantCases$WronglyProbed: the method cannot be used as"
+                    + " a probe; give it no parameters, and the result boolean, void, InetSocketAddress or URI",
+            "error: @Redundant: dev.reknit.weaver.check.cases.RedundantCases$WronglyProbed has 2"
+                    + " methods with @Probe; remove all but one"
         })
         private WronglyProbed ofWrong;
     }
@@ -126,9 +127,9 @@ final class RedundantCases {
         private String text;
 
         @Redundant
-        @Expect(
-                "error: @Redundant.from = \"\": names nothing; name the field or method without parameters that gives the"
-                        + " instances; allowed: an Iterable, an array, a Stream (from a method), or a Supplier of these")
+        @Expect("error: @Redundant.from = \"\": names nothing; name the field or method without parameters"
+                + " that supplies the instances; allowed: an Iterable, an array, a Stream (from a method),"
+                + " or a Supplier of these")
         private Mirror nothing;
 
         @Redundant(from = "mirors")
@@ -139,8 +140,9 @@ final class RedundantCases {
         private Mirror misspelt;
 
         @Redundant(from = "itself")
-        @Expect("error: @Redundant.from = \"itself\": is the annotated field itself; name what gives the instances;"
-                + " allowed: an Iterable, an array, a Stream (from a method), or a Supplier of these")
+        @Expect("error: @Redundant.from = \"itself\": is the annotated field itself; name the member that"
+                + " supplies the instances; allowed: an Iterable, an array, a Stream (from a method), or a"
+                + " Supplier of these")
         private Mirror itself;
 
         @Redundant(from = "names")
@@ -182,21 +184,21 @@ final class RedundantCases {
 
         @Redundant(from = "mirrors")
         @Expect({
-            "error: @Redundant: the field is final, but Reknit fills it; take final off",
-            "error: @Redundant: the field is assigned in a constructor or its initializer, but Reknit fills it;"
-                    + " take the assignment out"
+            "error: @Redundant: the field is final, but Reknit fills it; remove final",
+            "error: @Redundant: the field is assigned in a constructor or its initializer, but Reknit"
+                    + " fills it; remove the assignment"
         })
         private final Mirror constant = new Http();
 
         @Redundant(from = "mirrors")
-        @Expect("error: @Redundant: the field is assigned in set(RedundantCases$Mirror),"
-                + " but Reknit fills it; take the assignment out")
+        @Expect("error: @Redundant: the field is assigned in set(RedundantCases$Mirror), but Reknit fills"
+                + " it; remove the assignment")
         private Mirror assigned;
 
         @Redundant(from = "given")
         @Expect({
             "error: @Redundant: the field is assigned in its static initializer, but Reknit fills it;"
-                    + " take the assignment out"
+                    + " remove the assignment"
         })
         private static Mirror initialized = new Http();
 
@@ -209,10 +211,10 @@ final class RedundantCases {
             "error: @Redundant.accept = \"isGod\": there is no method of that name in"
                     + " dev.reknit.weaver.check.cases.RedundantCases$WrongFields or its supertypes;"
                     + " perhaps \"isGood\" was meant; allowed: boolean isGod(result)",
-            "error: @Redundant.weight = \"isGood\": does not fit: found boolean isGood(Object);"
-                    + " allowed: double isGood(instance)",
-            "error: @Redundant.agree = \"isGood\": does not fit: found boolean isGood(Object);"
-                    + " allowed: boolean isGood(result, result)"
+            "error: @Redundant.weight = \"isGood\": has the wrong signature: found boolean"
+                    + " isGood(Object); allowed: double isGood(instance)",
+            "error: @Redundant.agree = \"isGood\": has the wrong signature: found boolean"
+                    + " isGood(Object); allowed: boolean isGood(result, result)"
         })
         private Mirror methods;
 
@@ -223,11 +225,14 @@ final class RedundantCases {
 
         @Redundant(from = "mirrors", agree = "same", tolerance = 1, delay = 1, outlierInterval = 1, outlierCalls = 1)
         @Expect({
-            "warning: @Redundant.agree = \"same\": acts only with strategy = VOTE; write that, or take it out",
-            "warning: @Redundant.tolerance = 1.0: acts only with strategy = VOTE; write that, or take it out",
-            "warning: @Redundant.delay = 1: acts only with strategy = FASTEST or VOTE; write one of these, or take it out",
-            "warning: @Redundant.outlierInterval = 1: acts only with outlierFactor; set that, usually to 1.9, or take it out",
-            "warning: @Redundant.outlierCalls = 1: acts only with outlierFactor; set that, usually to 1.9, or take it out"
+            "warning: @Redundant.agree = \"same\": applies only with strategy = VOTE; write that, or remove it",
+            "warning: @Redundant.tolerance = 1.0: applies only with strategy = VOTE; write that, or remove it",
+            "warning: @Redundant.delay = 1: applies only with strategy = FASTEST or VOTE; write one of"
+                    + " these, or remove it",
+            "warning: @Redundant.outlierInterval = 1: applies only with outlierFactor; set that,"
+                    + " usually to 1.9, or remove it",
+            "warning: @Redundant.outlierCalls = 1: applies only with outlierFactor; set that, usually"
+                    + " to 1.9, or remove it"
         })
         private Mirror idle;
 
@@ -279,14 +284,14 @@ final class RedundantCases {
                 from = "mirrors",
                 failOn = {},
                 skipOn = IOException.class)
-        @Expect("error: @Redundant.failOn = {}: lists nothing, so the policy never acts; list classes or leave it out;"
-                + " allowed: one or more classes")
+        @Expect("error: @Redundant.failOn = {}: is empty, so the policy never applies; list classes or"
+                + " remove it; allowed: one or more classes")
         private Mirror nothingFails;
 
         @Redundant(from = "mirrors", failOn = IOException.class, skipOn = IOException.class)
-        @Expect(
-                "error: @Redundant.skipOn = {java.io.IOException}: covers everything in failOn = {java.io.IOException} and"
-                        + " wins, so the policy never acts; narrow it or take it out")
+        @Expect("error: @Redundant.skipOn = {java.io.IOException}: covers everything in failOn ="
+                + " {java.io.IOException} and takes precedence, so the policy never applies; narrow it or"
+                + " remove it")
         private Mirror skipsAll;
 
         static List<Mirror> given() {
@@ -366,9 +371,8 @@ final class RedundantCases {
 
     static class WrongMethods {
         @Redundant
-        @Expect(
-                "error: @Redundant.alternates = {}: names nothing; name at least one method that does the same in another"
-                        + " way; allowed: names of methods with the parameters and the result of nothing()")
+        @Expect("error: @Redundant.alternates = {}: names nothing; name at least one alternative"
+                + " implementation; allowed: names of methods with the parameters and the result of nothing()")
         void nothing() {}
 
         @Redundant(alternates = "viaMirro")
@@ -380,8 +384,8 @@ final class RedundantCases {
         }
 
         @Redundant(alternates = "viaMirror")
-        @Expect("error: @Redundant.alternates = \"viaMirror\": does not fit: found int viaMirror(String);"
-                + " allowed: int viaMirror(int)")
+        @Expect("error: @Redundant.alternates = \"viaMirror\": has the wrong signature: found int"
+                + " viaMirror(String); allowed: int viaMirror(int)")
         int parameters(int number) {
             return 1;
         }
@@ -396,7 +400,7 @@ final class RedundantCases {
         @Redundant(alternates = {"itself", "viaMirror", "viaMirror"})
         @Expect({
             "error: @Redundant.alternates = \"itself\": is the guarded method itself; name another",
-            "error: @Redundant.alternates = \"viaMirror\": is named twice, but tried once at most; take one out"
+            "error: @Redundant.alternates = \"viaMirror\": is named twice, but tried once at most; remove one"
         })
         int itself(String name) {
             return 1;
@@ -445,9 +449,9 @@ final class RedundantCases {
         }
 
         @Redundant(alternates = "viaMirror", failOn = IOException.class)
-        @Expect("warning: @Redundant.failOn = java.io.IOException: is not declared by cannotOccur(String), "
-                + "so it occurs only where code throws it all the same, as with"
-                + " @SneakyThrows; declare it with throws, or take it out here")
+        @Expect("warning: @Redundant.failOn = java.io.IOException: is not declared by cannotOccur(String),"
+                + " so it occurs only where code throws it undeclared, as with @SneakyThrows; declare it"
+                + " with throws, or remove it here")
         int cannotOccur(String name) {
             return 1;
         }
@@ -468,17 +472,18 @@ final class RedundantCases {
     }
 
     @Redundant
-    @Expect(
-            "error: @Redundant: is on a class that is not @Checkpointed as a whole, so a replica could not get the state of another; annotate it with that, too")
+    @Expect("error: @Redundant: is on a class that is not @Checkpointed at class level, so a replica"
+            + " could not get the state of another; annotate it with that, too")
     static class NotDurable {}
 
     @Checkpointed
     @Redundant(strategy = Strategy.VOTE, replicas = 2, standby = Standby.WARM, timeout = 500)
     @Expect({
-        "error: @Redundant.timeout = 500: is not for classes, whose replicas are alike and run on the caller's thread; take it out",
-        "error: @Redundant.standby = WARM: makes no calls, so there is nothing to vote on; allowed: HOT",
+        "error: @Redundant.timeout = 500: is not for classes, whose replicas are alike and run on"
+                + " the caller's thread; remove it",
+        "error: @Redundant.standby = WARM: executes no calls, so there is nothing to vote on; allowed: HOT",
         "error: @Redundant.replicas = 2: is out of range; allowed: 3 to 15",
-        "error: @Redundant: can be used from outside, but new returns a front without state; make it private"
+        "error: @Redundant: can be used from outside, but new returns a proxy without state; make it private"
     })
     static class WrongReplicas {
         long count;
@@ -509,14 +514,16 @@ final class RedundantCases {
             "error: @Redundant.budgetRatio = 2.0: is out of range; allowed: 0 to 1",
             "error: @Redundant.budgetFloor = -1.0: is out of range; allowed: 0 or more, finite",
             "error: @Redundant.maxAttempts = -1: is out of range; allowed: 0 (all instances) or more",
-            "error: @Redundant.id = \"number\": does not fit: found int number(RedundantCases$Mirror); allowed: String number(instance)",
-            "error: @Redundant.probe = \"number\": does not fit: found int number(RedundantCases$Mirror); allowed: boolean number(instance)"
+            "error: @Redundant.id = \"number\": has the wrong signature: found int"
+                    + " number(RedundantCases$Mirror); allowed: String number(instance)",
+            "error: @Redundant.probe = \"number\": has the wrong signature: found int"
+                    + " number(RedundantCases$Mirror); allowed: boolean number(instance)"
         })
         private Mirror wrong;
 
         @Redundant(from = "all", strategy = Strategy.VOTE, failBack = false, budget = "b", rethrow = true)
         @Expect({
-            "warning: @Redundant.failBack = false: acts only with strategy = FAILOVER; remove it",
+            "warning: @Redundant.failBack = false: applies only with strategy = FAILOVER; remove it",
             "warning: @Redundant.budget = \"b\": has no effect on a vote; remove it",
             "warning: @Redundant.rethrow = true: has no effect on a vote; remove it"
         })

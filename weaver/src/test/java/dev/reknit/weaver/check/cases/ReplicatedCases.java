@@ -49,9 +49,8 @@ final class ReplicatedCases {
     }
 
     @Replicated
-    @Expect(
-            "error: @Replicated: is on a class that is not @Checkpointed as a whole, so its objects are in no store; annotate it"
-                    + " with that, too")
+    @Expect("error: @Replicated: is on a class that is not @Checkpointed at class level, so its"
+            + " objects are in no store; annotate it with that, too")
     static class NotDurable {}
 
     @Replicated
@@ -78,7 +77,7 @@ final class ReplicatedCases {
     @Replicated
     @Checkpointed
     @Expect(
-            "warning: @Replicated: has the Outbox mails, so its objects are refused on more than one machine; let the caller send the messages")
+            "warning: @Replicated: has the Outbox mails, so its objects are rejected on more than one machine; let the caller send the messages")
     static class Mailing {
         private final Outbox<String> mails = new Outbox<>(System.out::println);
     }
@@ -86,18 +85,19 @@ final class ReplicatedCases {
     @Replicated
     @Checkpointed
     @Expect({
-        "error: @Replicated: is synchronized, and would wait for other machines with the monitor that the call needs here; take"
-                + " synchronized off, since journaled calls exclude each other anyway",
-        "error: @Replicated: reaches files when it runs, which it does on every machine, and again after a crash; let the caller do"
-                + " that, and pass what it got",
-        "error: @Replicated: reaches the network when it runs, which it does on every machine, and again after a crash; let the"
-                + " caller do that, and pass what it got",
-        "error: @Replicated: uses names, which is no part of the state, so that every machine would ask its own; let the caller use"
-                + " it, before or after the call",
-        "error: @Replicated: writes count, and is not @Journaled, so that other machines would not learn of it and each call is taken"
-                + " back; annotate it with that",
-        "error: @Replicated: calls count(), which is @Journaled, and itself keeps all calls out until it ends; annotate it with that,"
-                + " too, so that both are one call"
+        "error: @Replicated: is synchronized, and would wait for other machines with the monitor"
+                + " that the call needs here; remove synchronized, since journaled calls exclude each other"
+                + " anyway",
+        "error: @Replicated: reaches files when it runs, which it does on every machine, and again"
+                + " after a crash; let the caller do that, and pass the result",
+        "error: @Replicated: reaches the network when it runs, which it does on every machine, and"
+                + " again after a crash; let the caller do that, and pass the result",
+        "error: @Replicated: uses names, which is not part of the state, so that every machine"
+                + " would use its own; let the caller use it, before or after the call",
+        "error: @Replicated: writes count, and is not @Journaled, so that the change cannot be"
+                + " replicated and each call is rolled back; annotate it with that",
+        "error: @Replicated: calls count(), which is @Journaled, while it holds the object's lock;"
+                + " annotate it with that, too, so that both are one call"
     })
     static class Wrong {
         @Ephemeral
@@ -129,9 +129,8 @@ final class ReplicatedCases {
             count += names.get().length();
         }
 
-        @Expect(
-                "warning: @Checkpointed: writes count, and is not @Journaled as others are: what it changes is not safe when it"
-                        + " returns, but with the next journaled call or checkpoint; annotate it, too")
+        @Expect("warning: @Checkpointed: writes count, and is not @Journaled as others are: its changes"
+                + " become durable only with the next journaled call or checkpoint; annotate it, too")
         void reset() {
             count = 0;
         }

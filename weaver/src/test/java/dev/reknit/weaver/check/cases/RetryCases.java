@@ -77,26 +77,26 @@ final class RetryCases {
 
     static class Effects {
         @Retry(maxRetries = 0, delay = 10, factor = 3)
-        @Expect("warning: @Retry.maxRetries = 0: means that no retry is made,"
-                + " so these have no effect: delay, factor; raise it, or take @Retry off")
+        @Expect("warning: @Retry.maxRetries = 0: means that no retry is made, so these have no effect:"
+                + " delay, factor; raise it, or remove @Retry")
         void noRetry() {}
 
         @Retry(maxRetries = 0)
         void switchedOff() {}
 
         @Retry(delay = 10, factor = 3)
-        @Expect(
-                "warning: @Retry.factor = 3.0: has no effect with backoff = FIXED; write backoff = EXPONENTIAL, or take it out")
+        @Expect("warning: @Retry.factor = 3.0: has no effect with backoff = FIXED; write backoff ="
+                + " EXPONENTIAL, or remove it")
         void factor() {}
 
         @Retry(delay = 10, backoff = Backoff.FIBONACCI, factor = 3)
-        @Expect(
-                "warning: @Retry.factor = 3.0: has no effect with backoff = FIBONACCI; write backoff = EXPONENTIAL, or take it out")
+        @Expect("warning: @Retry.factor = 3.0: has no effect with backoff = FIBONACCI; write backoff ="
+                + " EXPONENTIAL, or remove it")
         void factorOfFibonacci() {}
 
         @Retry(delay = 10, maxDelay = 100)
-        @Expect(
-                "warning: @Retry.maxDelay = 100: has no effect with backoff = FIXED, where the wait does not grow; take it out")
+        @Expect("warning: @Retry.maxDelay = 100: has no effect with backoff = FIXED, where the wait does"
+                + " not grow; remove it")
         void maxDelay() {}
 
         @Retry(backoff = Backoff.EXPONENTIAL)
@@ -124,21 +124,21 @@ final class RetryCases {
 
     static class Failures {
         @Retry(retryOn = IOException.class)
-        @Expect("warning: @Retry.retryOn = java.io.IOException: is not declared by notDeclared(), "
-                + "so it occurs only where code throws it all the same, as with"
-                + " @SneakyThrows; declare it with throws, or take it out here")
+        @Expect("warning: @Retry.retryOn = java.io.IOException: is not declared by notDeclared(), so it"
+                + " occurs only where code throws it undeclared, as with @SneakyThrows; declare it with"
+                + " throws, or remove it here")
         void notDeclared() {}
 
         @Retry(retryOn = {IOException.class, InterruptedException.class})
-        @Expect("warning: @Retry.retryOn = java.lang.InterruptedException: is not declared by oneOfTwo(String), "
-                + "so it occurs only where code throws it all the same, as with"
-                + " @SneakyThrows; declare it with throws, or take it out here")
+        @Expect("warning: @Retry.retryOn = java.lang.InterruptedException: is not declared by"
+                + " oneOfTwo(String), so it occurs only where code throws it undeclared, as with"
+                + " @SneakyThrows; declare it with throws, or remove it here")
         void oneOfTwo(String name) throws IOException {}
 
         @Retry(abortOn = SQLException.class)
-        @Expect("warning: @Retry.abortOn = java.sql.SQLException: is not declared by abortOn(), "
-                + "so it occurs only where code throws it all the same, as with"
-                + " @SneakyThrows; declare it with throws, or take it out here")
+        @Expect("warning: @Retry.abortOn = java.sql.SQLException: is not declared by abortOn(), so it"
+                + " occurs only where code throws it undeclared, as with @SneakyThrows; declare it with"
+                + " throws, or remove it here")
         void abortOn() throws IOException {}
 
         @Retry(retryOn = {IOException.class, UncheckedIOException.class, Error.class, Exception.class, Throwable.class})
@@ -156,8 +156,8 @@ final class RetryCases {
         }
 
         @Retry(retryOn = {})
-        @Expect("error: @Retry.retryOn = {}: lists nothing, so the policy never acts; list classes or leave it out;"
-                + " allowed: one or more classes")
+        @Expect("error: @Retry.retryOn = {}: is empty, so the policy never applies; list classes or remove"
+                + " it; allowed: one or more classes")
         void nothing() {}
 
         @Retry(
@@ -170,23 +170,23 @@ final class RetryCases {
         @Retry(
                 retryOn = {IllegalStateException.class, FileNotFoundException.class},
                 abortOn = {RuntimeException.class, IOException.class})
-        @Expect("error: @Retry.abortOn = {java.lang.RuntimeException, java.io.IOException}: covers everything in"
-                + " retryOn = {java.lang.IllegalStateException, java.io.FileNotFoundException} and wins, so the policy"
-                + " never acts; narrow it or take it out")
+        @Expect("error: @Retry.abortOn = {java.lang.RuntimeException, java.io.IOException}: covers"
+                + " everything in retryOn = {java.lang.IllegalStateException, java.io.FileNotFoundException}"
+                + " and takes precedence, so the policy never applies; narrow it or remove it")
         void swallowed() throws IOException {}
 
         @Retry(
                 retryOn = {IllegalStateException.class, IOException.class},
                 abortOn = {IllegalStateException.class})
-        @Expect("error: @Retry.abortOn = java.lang.IllegalStateException: is in retryOn too, and abortOn wins;"
-                + " keep it in one of the two")
+        @Expect("error: @Retry.abortOn = java.lang.IllegalStateException: is in retryOn too, and abortOn"
+                + " takes precedence; keep it in one of the two")
         void both() throws IOException {}
 
         @Retry(
                 retryOn = {IllegalStateException.class, IOException.class},
                 abortOn = {RuntimeException.class})
-        @Expect("warning: @Retry.retryOn = java.lang.IllegalStateException: has no effect, since"
-                + " abortOn = {java.lang.RuntimeException} covers it and wins; take it out")
+        @Expect("warning: @Retry.retryOn = java.lang.IllegalStateException: has no effect, since abortOn ="
+                + " {java.lang.RuntimeException} covers it and takes precedence; remove it")
         void partlySwallowed() throws IOException {}
 
         @Retry(
@@ -250,7 +250,7 @@ final class RetryCases {
         }
 
         @Retry(on = "isStale")
-        @Expect("error: @Retry.on = \"isStale\": nothing() returns nothing that could be tested; take on out")
+        @Expect("error: @Retry.on = \"isStale\": nothing() returns nothing that could be tested; remove on out")
         void nothing() {}
 
         @Retry(on = "isStale")
@@ -275,9 +275,8 @@ final class RetryCases {
         }
 
         @Retry(on = "wrong")
-        @Expect(
-                "error: @Retry.on = \"wrong\": does not fit: found String wrong(int), static int wrong(String), boolean wrong();"
-                        + " allowed: boolean wrong(java.lang.String)")
+        @Expect("error: @Retry.on = \"wrong\": has the wrong signature: found String wrong(int), static"
+                + " int wrong(String), boolean wrong(); allowed: boolean wrong(java.lang.String)")
         String wrong(int number) {
             return "";
         }
@@ -325,7 +324,7 @@ final class RetryCases {
         }
 
         @Retry
-        @Expect("warning: @Retry: writes count, total, and a retry finds what the failed attempt left there;"
+        @Expect("warning: @Retry: writes count, total, and a retry sees the writes of the failed attempt;"
                 + " add @Checkpointed, or mark what is not state @Ephemeral")
         void add(int amount) {
             total += amount;
@@ -333,8 +332,8 @@ final class RetryCases {
         }
 
         @Retry
-        @Expect("warning: @Retry: writes count, and a retry finds what the failed attempt left there;"
-                + " write when the stage has succeeded, or mark what is not state @Ephemeral")
+        @Expect("warning: @Retry: writes count, and a retry sees the writes of the failed attempt; write"
+                + " when the stage has succeeded, or mark what is not state @Ephemeral")
         CompletionStage<Integer> later() {
             count++;
             return CompletableFuture.completedStage(count);
@@ -362,10 +361,10 @@ final class RetryCases {
     static class InTransactions {
         @Retry
         @Transactional
-        @Expect(
-                "warning: @Retry: makes all attempts in one transaction, that of @Transactional, which a failure may have"
-                        + " marked for rollback, so that no later attempt can commit; give each its own: take @Transactional off and"
-                        + " call a transactional method of another bean, or begin the transaction inside the method")
+        @Expect("warning: @Retry: makes all attempts in one transaction, that of @Transactional, which a"
+                + " failure may have marked for rollback, so that no later attempt can commit; give each its"
+                + " own: remove @Transactional and call a transactional method of another bean, or begin the"
+                + " transaction inside the method")
         void save() {}
 
         @Retry

@@ -35,8 +35,8 @@ final class ScopeCases {
         void entity(@Key ScopeCases key) {}
 
         @Bulkhead(name = "a ")
-        @Expect("error: @Bulkhead.name = \"a \": begins or ends with a blank, so it is easily taken for another;"
-                + " allowed: a name without blanks around it, or empty for none")
+        @Expect("error: @Bulkhead.name = \"a \": begins or ends with whitespace, so it is easily mistaken"
+                + " for another; allowed: a name without surrounding whitespace, or empty for none")
         void blank() {}
 
         @RateLimit(shared = true)

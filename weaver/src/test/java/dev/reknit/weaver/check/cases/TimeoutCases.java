@@ -36,8 +36,8 @@ final class TimeoutCases {
         void negative() {}
 
         @Timeout(value = 0, unit = ChronoUnit.SECONDS, mode = TimeoutMode.ABANDON)
-        @Expect(
-                "warning: @Timeout.value = 0: means that there is no limit, so these have no effect: mode, unit; set a limit, or take @Timeout off")
+        @Expect("warning: @Timeout.value = 0: means that there is no limit, so these have no effect: mode,"
+                + " unit; set a limit, or remove @Timeout")
         void noneAtLength() {}
 
         @Timeout(unit = ChronoUnit.SECONDS)
@@ -50,8 +50,8 @@ final class TimeoutCases {
         void fine() {}
 
         @Timeout(mode = TimeoutMode.ABANDON)
-        @Expect("warning: @Timeout.mode = ABANDON: has no effect on a method that returns a stage, whose caller"
-                + " never waits; take it out")
+        @Expect("warning: @Timeout.mode = ABANDON: has no effect on a method that returns a stage, whose"
+                + " caller never waits; remove it")
         CompletionStage<String> stage() {
             return new CompletableFuture<>();
         }
@@ -62,30 +62,30 @@ final class TimeoutCases {
         }
 
         @Timeout(mode = TimeoutMode.DETACH)
-        @Expect("error: @Timeout.mode = DETACH: cannot go with synchronized: the attempt runs on another thread,"
-                + " which waits for ever for a monitor that the caller holds, and keeps it when abandoned; lock what"
-                + " must be exclusive inside the method, or use INTERRUPT")
+        @Expect("error: @Timeout.mode = DETACH: cannot be combined with synchronized: the attempt runs on"
+                + " another thread, which waits forever for a monitor that the caller holds, and keeps it"
+                + " when abandoned; lock what must be exclusive inside the method, or use INTERRUPT")
         synchronized void exclusiveAndDetached() {}
 
         @Timeout(mode = TimeoutMode.ABANDON)
         @Checkpointed
-        @Expect("error: @Timeout.mode = ABANDON: cannot go with @Checkpointed: the abandoned attempt would go on"
-                + " changing the state that is being restored; use INTERRUPT")
+        @Expect("error: @Timeout.mode = ABANDON: cannot be combined with @Checkpointed: the abandoned"
+                + " attempt would keep changing the state that is being restored; use INTERRUPT")
         void checkpointed() {}
 
         @Timeout(mode = TimeoutMode.ABANDON)
-        @Expect("error: @Timeout.mode = ABANDON: cannot go with synchronized: the attempt runs on another thread,"
-                + " which waits for ever for a monitor that the caller holds, and keeps it when abandoned; lock what"
-                + " must be exclusive inside the method, or use INTERRUPT")
+        @Expect("error: @Timeout.mode = ABANDON: cannot be combined with synchronized: the attempt runs on"
+                + " another thread, which waits forever for a monitor that the caller holds, and keeps it"
+                + " when abandoned; lock what must be exclusive inside the method, or use INTERRUPT")
         synchronized void exclusive() {}
     }
 
     static class InTransactions {
         @Timeout(mode = TimeoutMode.DETACH)
         @Transactional
-        @Expect("warning: @Timeout.mode = DETACH: has the attempt run on another thread, where the transaction of"
-                + " @Transactional is not: what it writes stays when the call fails; use INTERRUPT, or begin the"
-                + " transaction inside the method")
+        @Expect("warning: @Timeout.mode = DETACH: runs the attempt on another thread, outside the"
+                + " transaction of @Transactional: its writes are not rolled back when the call fails; use"
+                + " INTERRUPT, or begin the transaction inside the method")
         void saves() {}
 
         @Timeout(mode = TimeoutMode.ABANDON)
@@ -151,9 +151,9 @@ final class TimeoutCases {
     static class AbandonedByClass {
         void fine() {}
 
-        @Expect("error: @Timeout.mode = ABANDON: cannot go with synchronized: the attempt runs on another thread,"
-                + " which waits for ever for a monitor that the caller holds, and keeps it when abandoned; lock what"
-                + " must be exclusive inside the method, or use INTERRUPT")
+        @Expect("error: @Timeout.mode = ABANDON: cannot be combined with synchronized: the attempt runs on"
+                + " another thread, which waits forever for a monitor that the caller holds, and keeps it"
+                + " when abandoned; lock what must be exclusive inside the method, or use INTERRUPT")
         synchronized void exclusive() {}
     }
 }

@@ -140,12 +140,12 @@ public final class CheckpointTask {
     private RuntimeException busy() {
         if (reason != CheckpointReason.SHUTDOWN) {
             return new LockTimeoutException("No checkpoint of " + durable
-                    + " is written: an @Atomic method that holds it has not ended in time. Do not wait for a checkpoint in it; if it"
-                    + " needs the time, raise its lockTimeout");
+                    + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
+                    + " checkpoint in it; if it needs the time, raise its lockTimeout");
         }
-        IllegalStateException busy = new IllegalStateException("No checkpoint of " + durable
-                + " is written at the end of the program: a call on it has not ended for " + LONGEST_CLOSING_SECONDS
-                + " s. What was journaled is safe");
+        IllegalStateException busy = new IllegalStateException(
+                "No checkpoint of " + durable + " is written at shutdown: a call on it is still running after "
+                        + LONGEST_CLOSING_SECONDS + " s. Journaled calls are durable");
         store.failed(durable, busy);
         return busy;
     }
@@ -158,8 +158,9 @@ public final class CheckpointTask {
         }
         StateCaptureException failure = new StateCaptureException(
                 "No checkpoint of " + durable
-                        + " is written: another thread changes a collection of its state all the time. Change it"
-                        + " in a @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of java.util.concurrent",
+                        + " is written: another thread keeps changing a collection of its state. Change it in a"
+                        + " @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of"
+                        + " java.util.concurrent",
                 busy);
         durable.measures().failed(0);
         if (reason != CheckpointReason.LEFT_ALONE) { // It is not, and is asked again when it is.

@@ -101,7 +101,7 @@ public final class CheckpointWriter {
                 try {
                     var unused = task.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException late) {
-                    waiter.check("call Checkpoints after you have let go of that lock, or use Checkpoints.request");
+                    waiter.check("call Checkpoints after you have released that lock, or use Checkpoints.request");
                 } catch (InterruptedException e) {
                     interrupted = true;
                 } catch (ExecutionException | CancellationException ended) {

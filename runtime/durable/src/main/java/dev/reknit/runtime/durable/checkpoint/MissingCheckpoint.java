@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record MissingCheckpoint(Identity owner, long number, long newest) {
     /** As what is wrong with a file. */
     public Flaw flaw() {
-        return Flaw.damaged(
-                Snapshot.file(number), 0, "this checkpoint of " + owner + " is missing, or cannot be told for one");
+        return Flaw.damaged(Snapshot.file(number), 0, "this checkpoint of " + owner + " is missing or unrecognizable");
     }
 
     /**

@@ -70,7 +70,7 @@ final class RedoCall extends JournalGate.JournaledCall {
         if (arguments.length > limit) {
             throw new StateCaptureException(
                     "The arguments of " + method + " on " + durable + " take " + arguments.length
-                            + " bytes in the log; allowed: up to " + limit
+                            + " bytes in the journal; allowed: up to " + limit
                             + ". Remove arguments = true from @Journaled, or raise reknit.store.<name>.segmentBytes",
                     null);
         }

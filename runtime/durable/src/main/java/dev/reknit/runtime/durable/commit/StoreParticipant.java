@@ -61,9 +61,9 @@ final class StoreParticipant implements LogParticipant {
     /** If a process goes down, the objects that another one takes over from it could not ask those that stay behind. */
     private void checkShared(AtomicUnit unit) {
         if (store.isOfOneObject()) {
-            throw new RefusedCallException(unit + " was taken back: it has changed " + store
-                    + ", whose store several processes share, together with other objects. Change it in a call of its own, or keep all of them"
-                    + " in a store of this process alone");
+            throw new RefusedCallException(unit + " was rolled back: it has changed " + store
+                    + ", whose store several processes share, together with other objects. Change it in a separate"
+                    + " call, or keep all of them in a store that is not shared");
         }
     }
 
@@ -154,7 +154,7 @@ final class StoreParticipant implements LogParticipant {
     }
 
     private static StoreException notMade(AtomicUnit unit, StoreException why) {
-        return ObjectLog.withContext(unit + " has not happened, since it cannot be written to the log: ", why);
+        return ObjectLog.withContext(unit + " had no effect, since it cannot be written to the journal: ", why);
     }
 
     private void keep() {
@@ -167,9 +167,7 @@ final class StoreParticipant implements LogParticipant {
         try {
             store.store().awaitDurable(position);
         } catch (StoreException unsafe) {
-            throw ObjectLog.withContext(
-                    unit + " was made, and it is not known whether it will be there when its objects are recovered: ",
-                    unsafe);
+            throw ObjectLog.withContext(unit + " was executed, but it is not known whether it is durable: ", unsafe);
         }
     }
 
@@ -209,9 +207,9 @@ final class StoreParticipant implements LogParticipant {
     @Override
     public void doubt(AtomicUnit unit) {
         for (DurableObject each : objects) {
-            each.doubt(
-                    "it is not known whether " + unit
-                            + " is kept, since the deciding store or database did not answer. Restart the application to resolve it");
+            each.doubt("it is not known whether " + unit
+                    + " has committed, since the deciding store or database did not answer. Restart the"
+                    + " application to resolve it");
         }
     }
 

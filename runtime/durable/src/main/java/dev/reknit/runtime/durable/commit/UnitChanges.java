@@ -66,7 +66,7 @@ public final class UnitChanges implements ChangedObjects {
         for (DurableObject each : changed) {
             if (each.state() != DurableObject.State.READY) {
                 throw new IllegalStateException(
-                        unit + " was taken back: it has changed " + each + ", which is not saved: " + each.ending());
+                        unit + " was rolled back: it has changed " + each + ", which is not saved: " + each.ending());
             }
             unit.join(new StoreParticipant(each.store())).add(each);
         }
@@ -221,17 +221,17 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     static RefusedCallException notLocked(AtomicUnit unit, Object part, DurableObject owner) {
-        return new RefusedCallException(
-                unit + " was taken back: it has changed " + name(part) + ", which belongs to " + owner
-                        + ", and has not locked that. Change it in a method of that object, or pass that object to the atomic method");
+        return new RefusedCallException(unit + " was rolled back: it has changed " + name(part) + ", which belongs to "
+                + owner + ", without locking that object. Change it in a method of that object, or pass that"
+                + " object to the atomic method");
     }
 
     /** Two copies would come back from the disk, and what changes one of them then does not change the other. */
     static RefusedCallException shared(AtomicUnit unit, Object part, DurableObject one, DurableObject other) {
-        return new RefusedCallException(
-                unit + " was taken back: " + name(part) + " belongs to both " + one + " and " + other
-                        + ", and each would have its own copy when the program starts again. Keep it in one of them, and what it is known by in the"
-                        + " other; or make it durable itself, by @Checkpointed and a @Key; or make its fields final");
+        return new RefusedCallException(unit + " was rolled back: " + name(part) + " belongs to both " + one + " and "
+                + other + ", and each would have its own copy after a restart. Keep it in one of them, and its key"
+                + " in the other; or make it durable itself, with @Checkpointed and a @Key; or make its"
+                + " fields final");
     }
 
     private static String name(Object part) {

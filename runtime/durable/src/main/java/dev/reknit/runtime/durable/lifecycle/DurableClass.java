@@ -155,12 +155,12 @@ public record DurableClass(
                 }
                 if (!Modifier.isFinal(field.getModifiers()) || Modifier.isStatic(field.getModifiers())) {
                     throw new IllegalStateException(
-                            field + " is an outbox; allowed: a final field that the constructor sets,"
-                                    + " so that there is a handler when the object comes back");
+                            field + " is an outbox; allowed: a final field that the constructor sets, so that it"
+                                    + " has a handler after recovery");
                 }
                 if (found.put(field.getName(), getter(field, lookup)) != null) {
                     throw new IllegalStateException(field
-                            + " is an outbox, and a subclass has one of that name; give one of" + " them another name");
+                            + " is an outbox, and a subclass has one of that name; give one of them another name");
                 }
             }
         }
@@ -230,7 +230,7 @@ public record DurableClass(
         Identity identity = identityIfAny(object);
         if (identity == null) {
             throw new IllegalStateException("the @Key of a new " + type.getName()
-                    + " is null; allowed: what tells it from" + " the others in the store");
+                    + " is null; assign a unique, non-null value in the constructor");
         }
         return identity;
     }
@@ -257,9 +257,8 @@ public record DurableClass(
     /** In the store it is UTF-8, where half a character would become another one. */
     private String checked(String text) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            throw new IllegalStateException(
-                    "the @Key of a new " + type.getName() + " has half a character (an unpaired surrogate): " + text
-                            + "; allowed: text that can be written as UTF-8");
+            throw new IllegalStateException("the @Key of a new " + type.getName() + " contains an unpaired surrogate: "
+                    + text + "; allowed: a string that can be encoded as UTF-8");
         }
         return text;
     }

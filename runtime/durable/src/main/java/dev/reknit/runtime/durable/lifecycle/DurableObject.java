@@ -74,8 +74,8 @@ public final class DurableObject implements JournalOwner {
 
     /** What is said of {@link State#FAILED}. */
     public static final String FAILED =
-            "its saved state could not be recovered, and is not to be written over. Mend what kept it from that,"
-                    + " and construct the object again";
+            "recovery failed, so writes are disabled to protect the stored state. Fix the cause of the"
+                    + " earlier StateRecoveryException, then construct the object again";
 
     private static final long LONGEST_LOOK_MILLIS = 100;
 
@@ -548,7 +548,7 @@ public final class DurableObject implements JournalOwner {
      * @throws RuntimeException what keeps it from being saved; it is as it was then
      */
     public void release(Object self) {
-        String why = identity + " was released; construct another object, which goes on from what this one was";
+        String why = identity + " was released; construct another object to continue from its saved state";
         List<Delivery<?>> deliveries = Delivery.of(this);
         deliveries.forEach(Delivery::await);
         fence(why);
@@ -574,7 +574,7 @@ public final class DurableObject implements JournalOwner {
 
     /** Is about to be deleted for good: nothing changes it any more. Waits for a call that goes on. */
     void delete() {
-        String why = identity + " was deleted; construct another object, which begins anew";
+        String why = identity + " was deleted; construct another object to start from the initial state";
         fence(why);
         end(why);
     }
@@ -689,8 +689,8 @@ public final class DurableObject implements JournalOwner {
                     .tellNotDurable(
                             other.getClass(),
                             "has an object that is a copy of " + identity
-                                    + ", made without a constructor as spies are; use the object itself, or construct"
-                                    + " another");
+                                    + ", created without a constructor, such as a test spy; use the object itself,"
+                                    + " or construct another");
         }
         return is;
     }

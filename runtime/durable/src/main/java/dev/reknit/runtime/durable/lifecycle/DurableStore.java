@@ -207,8 +207,9 @@ public final class DurableStore implements Viewed {
         List<String> unreadable = store.unreadable();
         if (!unreadable.isEmpty()) {
             throw new StoreException(
-                    "Nothing was deleted: in " + store + " are " + String.join(", ", unreadable)
-                            + ", and nobody can tell whether they have something of it. Delete them, or move them away",
+                    "Nothing was deleted: " + store + " contains " + String.join(", ", unreadable)
+                            + ", which cannot be read and may hold data of the object. Delete them, or move them"
+                            + " away",
                     null);
         }
         List<DurableObject> alive = claims.keep(identities);

@@ -79,9 +79,10 @@ final class FormerNameResolver {
         Identity other = found.get(1);
         throw new StateRecoveryException(
                 own + " cannot be recovered: there is a state of " + one + " and one of " + other
-                        + ", and neither goes on from the other. The program ran without @FormerNames in between, or an"
-                        + " older one ran again. Nothing was changed. To go on with " + one + ", take \"" + other.name()
-                        + "\" out of @FormerNames; to go on with the other, give the class @Checkpointed(name = \""
+                        + ", and neither descends from the other. The application ran without @FormerNames in"
+                        + " between, or was downgraded. Nothing was changed. To continue with " + one + ", remove \""
+                        + other.name()
+                        + "\" from @FormerNames; to continue with the other, give the class @Checkpointed(name = \""
                         + other.name() + "\")",
                 null);
     }

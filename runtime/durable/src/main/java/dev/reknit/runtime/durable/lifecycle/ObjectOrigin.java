@@ -95,8 +95,8 @@ public final class ObjectOrigin {
                 return false;
             }
             to.origin().referring.addAll(List.copyOf(referring));
-            durable.end((byContainer ? "a container made its class" : "it was made for those that refer to it")
-                    + ", and another object that was constructed since is " + durable + " now. Make calls on that");
+            durable.end((byContainer ? "a container generated its class" : "it was constructed to resolve a reference")
+                    + ", and another object that was constructed since is " + durable + " now. Use that object");
             return true;
         } finally {
             durable.lock().unlock();

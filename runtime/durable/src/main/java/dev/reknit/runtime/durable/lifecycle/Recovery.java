@@ -151,10 +151,11 @@ public final class Recovery implements ReplayListener {
         }
         if (!hasAll(logged, newestFirst)) {
             throw new StateRecoveryException(
-                    durable + " in store " + store + " cannot be recovered: none of its checkpoints is there and can be"
-                            + " read (" + newestFirst.size() + " were found), and the log does not reach back to its"
-                            + " beginning. Look with \"reknit verify\"; put copies of the files that are damaged or missing"
-                            + " in their places, or have the object begin anew with \"reknit repair\"",
+                    durable + " in store " + store + " cannot be recovered: it has no readable checkpoint ("
+                            + newestFirst.size()
+                            + " were found), and the journal does not reach back to its creation. Run \"reknit"
+                            + " verify\"; restore the damaged or missing files from a copy, or reset the object"
+                            + " with \"reknit repair\"",
                     null);
         }
         if (logged != null) {
@@ -207,10 +208,10 @@ public final class Recovery implements ReplayListener {
 
     private void checkNoGap(LoggedCheckpoints newer) {
         if (newer.gap() != 0 && !isGivenUp(newer.gap())) {
-            throw new StateReadException(
-                    "the commit at position " + newer.gap() + " builds on a checkpoint that is damaged or missing."
-                            + " Find the file with \"reknit verify\", and restore it from a backup. To continue from the older state and"
-                            + " lose the later changes, start with reknit.store.<name>.giveUp = " + newer.gap());
+            throw new StateReadException("the commit at position " + newer.gap()
+                    + " builds on a checkpoint that is damaged or missing. Find the file with \"reknit"
+                    + " verify\", and restore it from a backup. To continue from the older state and lose"
+                    + " the later changes, start with reknit.store.<name>.skipEntries = " + newer.gap());
         }
     }
 
@@ -249,11 +250,11 @@ public final class Recovery implements ReplayListener {
             return;
         }
         if (durable.type().onDivergence() == OnDivergence.REFUSE) {
-            throw new StateReadException(
-                    "keys of a " + String.join(", ", kinds)
-                            + " that were saved apart are equal now, or are not found, so that entries are missing: equals or the comparator"
-                            + " is another, or a key was changed while it was in there. "
-                            + "Tell them apart as before, or take the loss with @Checkpointed(onDivergence = OnDivergence.TELL)");
+            throw new StateReadException("keys of a " + String.join(", ", kinds)
+                    + " that were distinct when saved are equal now, or are not found, so entries are"
+                    + " missing: equals or the comparator has changed, or a key was modified after"
+                    + " insertion. Restore the former comparison, or accept the loss with"
+                    + " @Checkpointed(onDivergence = OnDivergence.LOG)");
         }
         store.report(StoreCode.RECOVERY_ENTRIES_DROPPED, durable, String.join(", ", kinds));
     }
@@ -315,11 +316,11 @@ public final class Recovery implements ReplayListener {
         if (durable.type().onDivergence() == OnDivergence.REFUSE) {
             throw new StateRecoveryException(
                     durable + " in store " + store + " is not recovered, since " + method + ", at position " + position
-                            + " of the log, did something else than at first, or something that is not in the log changed the"
-                            + " object behind it. Nothing in the store was changed. See that what the method reads besides its"
-                            + " arguments and the object's state is as it was, and start again. If the classes were changed, start"
-                            + " the former version once and end it in good order. Or take what it does now, with"
-                            + " @Checkpointed(onDivergence = OnDivergence.TELL)",
+                            + " of the journal, diverged from the original call, or was followed by a change that"
+                            + " is not in the journal. Nothing in the store was changed. Restore the inputs that"
+                            + " the method reads besides its arguments and the object's state, and restart. If the"
+                            + " classes were changed, start the former version once and shut it down cleanly. Or"
+                            + " accept the new behaviour with @Checkpointed(onDivergence = OnDivergence.LOG)",
                     null);
         }
     }

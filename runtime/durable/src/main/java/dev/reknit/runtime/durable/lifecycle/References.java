@@ -39,8 +39,8 @@ final class References implements StateOwners {
             there = DurableObject.of(object);
         }
         if (there == null || !there.identity().equals(identity)) {
-            throw new StateReadException("The saved state refers to " + identity + ", and what the constructor of "
-                    + type.getName() + " makes of its key is " + there);
+            throw new StateReadException("The saved state refers to " + identity
+                    + ", but for its key the constructor of " + type.getName() + " creates " + there);
         }
         there.origin().referredToBy(from);
         return object;
@@ -66,7 +66,7 @@ final class References implements StateOwners {
     private Object make(Class<?> type, Identity identity) {
         Constructor<?> constructor = constructor(type);
         if (constructor == null) {
-            throw new StateReadException("The saved state refers to " + identity + ", which is not there, and " + WHY
+            throw new StateReadException("The saved state refers to " + identity + ", which is not loaded, and " + WHY
                     + ". Construct it before " + from);
         }
         Environment environment = from.store().environment();
@@ -88,7 +88,7 @@ final class References implements StateOwners {
                     thrown.getCause());
         } catch (ReflectiveOperationException closed) {
             throw new StateReadException(
-                    "The saved state refers to " + identity + ", which is not there, and cannot be constructed",
+                    "The saved state refers to " + identity + ", which is not loaded, and cannot be constructed",
                     closed);
         } finally {
             if (binding != null) {

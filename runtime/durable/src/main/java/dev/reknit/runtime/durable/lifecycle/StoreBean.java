@@ -64,7 +64,7 @@ public final class StoreBean implements StoreMXBean {
 
         @Override
         protected String getDescription(MBeanOperationInfo operation, MBeanParameterInfo parameter, int sequence) {
-            return "One of the attribute Objects";
+            return "A name from the attribute Objects";
         }
     }
 
@@ -175,8 +175,7 @@ public final class StoreBean implements StoreMXBean {
     public long backUp() {
         BackupSchedule backups = store.backups();
         if (backups == null) {
-            throw new IllegalStateException(
-                    "Nothing says where backups of this store are kept; set reknit.store.<name>.backup.to");
+            throw new IllegalStateException("This store has no backup target; set reknit.store.<name>.backup.to");
         }
         return backups.backUp().number();
     }

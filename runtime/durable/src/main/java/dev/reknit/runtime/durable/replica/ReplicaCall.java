@@ -84,7 +84,7 @@ final class ReplicaCall {
     /** A replica calls the front, as by a listener. */
     void reentered() {
         if (!durable.unsaved().drift().leads()) {
-            throw new RefusedCallException("A standby of " + durable + " calls the object that it stands behind; let "
+            throw new RefusedCallException("A standby of " + durable + " calls its own primary; let "
                     + method.guarded().site() + " call this instead");
         }
         reentered = true;
@@ -96,7 +96,9 @@ final class ReplicaCall {
             replicas.findStrays();
             return alone(
                     failOver(lead()),
-                    copies.hasParts() ? "is given a part of the state" : "is given what cannot be copied");
+                    copies.hasParts()
+                            ? "receives an object of the state"
+                            : "receives an argument that cannot be copied");
         }
         if (replicas.votes()) {
             return vote(copies);
@@ -349,7 +351,8 @@ final class ReplicaCall {
         if (alignment.isEntangled()) {
             throw new ResultRejectedException(
                     method.guarded().site() + ": the primary of " + durable
-                            + " contradicts the majority, and cannot be replaced within a call that has changed it. Make that call again; let it change the object by its methods only",
+                            + " contradicts the majority, and cannot be replaced within a call that has changed"
+                            + " it. Retry that call, and change the object only through its methods",
                     outvoted.result);
         }
         long began = now();

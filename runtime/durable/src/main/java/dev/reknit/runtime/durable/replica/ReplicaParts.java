@@ -117,9 +117,9 @@ final class ReplicaParts implements ObjectTable.Listener {
         }
         spoiled = true;
         if (UndoLog.isOutside()) {
-            throw new IllegalStateException(
-                    "A part of " + identity + " was changed outside of its @Journaled methods,"
-                            + " which other machines would not learn of; the change is taken back. Change it in a @Journaled method, or change a copy");
+            throw new IllegalStateException("The state of " + identity
+                    + " was changed outside of its @Journaled methods, which cannot be replicated; the"
+                    + " change is rolled back. Change it in a @Journaled method, or change a copy");
         }
     }
 }

@@ -103,10 +103,10 @@ public final class ReplicaSet {
         birth().fill(replica.self());
         Object shared = StateImage.shared(primary.self(), replica.self(), types);
         if (shared != null) {
-            throw new IllegalStateException(
-                    "The replicas of " + durable() + " have one "
-                            + shared.getClass().getSimpleName()
-                            + " in common, which each of them would change. Let the constructor copy what it is given, or mark the field @Ephemeral");
+            throw new IllegalStateException("The replicas of " + durable() + " have one "
+                    + shared.getClass().getSimpleName()
+                    + " in common, which each of them would change. Copy the argument in the constructor,"
+                    + " or mark the field @Ephemeral");
         }
     }
 

@@ -43,7 +43,7 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
                     moment,
                     all.isEmpty()
                             ? "there is no backup of it"
-                            : "they do not have all of the log from the last backup before it up to it");
+                            : "the journal between the preceding backup and that moment is incomplete");
         }
         return of(state, moment, keys);
     }

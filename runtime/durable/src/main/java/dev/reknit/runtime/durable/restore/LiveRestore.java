@@ -59,7 +59,8 @@ public final class LiveRestore {
                             || store.store().failure() != null) {
                         throw Timeline.refused(
                                 first,
-                                each + " is not being saved: it was released or not recovered, or its store has ended");
+                                each + " is not being saved: it was released or not recovered, or its store has"
+                                        + " failed or is closed");
                     }
                     store.store().awaitDurable(each.log().last());
                 }
@@ -91,7 +92,7 @@ public final class LiveRestore {
         throw Timeline.refused(
                 first,
                 "calls have kept " + order.get(0) + " busy for " + Nanos.text(PATIENCE_NANOS)
-                        + ". Try again when they have ended");
+                        + ". Try again when they have finished");
     }
 
     private static boolean tryLock(DurableObject durable, long millis) {
@@ -147,7 +148,8 @@ public final class LiveRestore {
             throw Timeline.refused(
                     first,
                     "it has no checkpoint for " + moment.time()
-                            + ". RestorePoints.of says which it has; more are kept with @Checkpointed(keep) or backup.every");
+                            + ". RestorePoints.of lists its restore points; retain more with @Checkpointed(keep)"
+                            + " or backup.every");
         }
         List<Identity> absent = new ArrayList<>();
         for (Recipe each : recipes) {
@@ -155,9 +157,9 @@ public final class LiveRestore {
             if (!isThere(each)) {
                 throw Timeline.refused(
                         first,
-                        "its partner " + identity + " has no checkpoint before their atomic unit at position "
+                        "its partner " + identity + " has no checkpoint before their transaction at position "
                                 + (each.last() + 1)
-                                + ". Choose a later moment, or stop the program and use reknit restore");
+                                + ". Choose a later moment, or stop the application and use reknit restore");
             }
             DurableObject durable = store.claims().alive(identity);
             Object self = durable == null ? null : durable.front();
@@ -170,7 +172,7 @@ public final class LiveRestore {
         if (!absent.isEmpty()) {
             throw Timeline.refused(
                     first,
-                    "its partners in atomic units have to go back with it. Construct them first, and keep them: "
+                    "its transaction partners must be restored with it. Construct them first, and keep them: "
                             + StoreRestore.some(absent));
         }
         return timeline.load(recipes);

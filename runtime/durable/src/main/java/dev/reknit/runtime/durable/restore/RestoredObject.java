@@ -116,8 +116,8 @@ final class RestoredObject implements ReplayListener {
             unsaved.renewed();
         } catch (RuntimeException | Error also) {
             why.addSuppressed(also);
-            durable.doubt(
-                    "a restore of it has failed halfway. Start the program again, which finds it as it was before");
+            durable.doubt("its restore has failed halfway. Restart the application to recover the state from"
+                    + " before the restore");
         }
     }
 
@@ -133,7 +133,7 @@ final class RestoredObject implements ReplayListener {
         if (durable.type().onDivergence() == OnDivergence.REFUSE) {
             throw new StoreException(
                     method + " of " + durable + ", at position " + at
-                            + " of the log, does something else than at first. Choose a checkpoint",
+                            + " of the journal, diverges from the original call. Choose a checkpoint",
                     null);
         }
     }

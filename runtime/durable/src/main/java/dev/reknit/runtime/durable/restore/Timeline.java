@@ -257,7 +257,7 @@ public final class Timeline {
     private static StoreException bound(Identity identity, UnitRecord unit, String other) {
         return refused(
                 identity,
-                unit.method() + " at " + Instant.ofEpochMilli(unit.millis()) + " would be taken back here, and not in "
+                unit.method() + " at " + Instant.ofEpochMilli(unit.millis()) + " would be rolled back here, and not in "
                         + other + ". Choose a later moment, or accept that with: reknit restore --alone");
     }
 

@@ -164,7 +164,7 @@ public final class Replay implements RecordReader {
             throw new ReplayException(
                     position,
                     "the first call after the checkpoint",
-                    "there were others before it, which the log does not have. Put back the segments that are missing",
+                    "earlier calls are missing from the journal. Restore the missing segments",
                     null);
         }
         if (!same) {
@@ -182,7 +182,8 @@ public final class Replay implements RecordReader {
 
     private EntryInvoker runner(long position, Entry entry) {
         if (entry.method() >= runners.size()) {
-            throw new ReplayException(position, "method " + entry.method(), "it is not declared before", null);
+            throw new ReplayException(
+                    position, "method " + entry.method(), "the journal has no earlier declaration of its method", null);
         }
         return runners.get(entry.method());
     }
@@ -193,8 +194,8 @@ public final class Replay implements RecordReader {
             throw new ReplayException(
                     position,
                     runner.entry(),
-                    "no @Journaled method of the class has this name and version. Add one, which may be private, to"
-                            + " run the old entries",
+                    "no @Journaled method of the class has this name and version. Add one, which may be"
+                            + " private, to replay the old entries",
                     null);
         }
         if (!runner.lost().isEmpty()) {
@@ -202,11 +203,9 @@ public final class Replay implements RecordReader {
                     position,
                     runner.entry(),
                     method + " has no parameter " + String.join(", ", runner.lost())
-                            + ", which the entry has, and another"
-                            + " number of parameters. Give the method the next version, @Journaled(version = "
-                            + (method.version() + 1)
-                            + "), and keep the one before beside it to run the old entries; it may be"
-                            + " private",
+                            + ", which the entry has, and another number of parameters. Give the method the next"
+                            + " version, @Journaled(version = " + (method.version() + 1)
+                            + "), and keep the former method to replay the old entries; it may be private",
                     null);
         }
         return method;
@@ -244,7 +243,7 @@ public final class Replay implements RecordReader {
         }
         if (journal.takeReplaying()) {
             throw new ReplayException(
-                    position, method.toString(), "it did not run: something came before its body", thrown);
+                    position, method.toString(), "it did not run: the call was intercepted before its body", thrown);
         }
         if (thrown != null) {
             throw threw(position, entry, method, thrown);
@@ -274,22 +273,20 @@ public final class Replay implements RecordReader {
         boolean returned = entry.returned() || position < logged.last() || journal.hasEndedWellAfter(position);
         String found = "it throws " + failure
                 + (returned
-                        ? ", and did not at first. "
-                        : ". Whether it did so at first is not known:"
-                                + " it is the last call in a log of an earlier version. ");
+                        ? ", unlike the original call. "
+                        : ". Whether the original call did so is not known: it is the last call in a"
+                                + " journal of an earlier version. ");
         return new ReplayException(
                 position,
                 method.toString(),
-                found
-                        + "Nothing in the store was changed. Mend the cause and start again: what the method reads besides its arguments and the"
-                        + " object's state has to be there as it was. If that is a field that is set after the constructor, as containers"
-                        + " do, use @Checkpointed(recover = Recover.MANUAL) and call Checkpoints.recover(object) when it is set. If the"
-                        + " method has changed, keep the one before for its old entries, and give the new one the next version,"
+                found + "Nothing in the store was changed. Fix the cause and restart: every input of the method"
+                        + " besides its arguments and the object's state must be unchanged. If it needs a field"
+                        + " that is injected after the constructor, use @Checkpointed(recover = Recover.MANUAL)"
+                        + " and call Checkpoints.recover(object) when it is set. If the method has changed, keep"
+                        + " the former one for its old entries, and give the new one the next version,"
                         + " @Journaled(version = " + (method.version() + 1) + "). "
-                        + (returned
-                                ? "To lose this call for ever, and go on without it"
-                                : "If it threw, or may be lost")
-                        + ", start with reknit.store.<name>.giveUp = " + position,
+                        + (returned ? "To discard this call permanently" : "If it threw, or may be lost")
+                        + ", start with reknit.store.<name>.skipEntries = " + position,
                 failure);
     }
 }

@@ -37,7 +37,7 @@ public final class Shown extends ObjectOutputStream {
             return stream.found;
         } catch (IOException impossible) {
             throw new IllegalStateException(
-                    "What a " + view.getClass().getName() + " shows cannot be found", impossible);
+                    "Cannot find the collection behind a " + view.getClass().getName(), impossible);
         } finally {
             ASKED.remove();
         }
