@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method that is called after its object came back from a store, when the object has all that was saved: to set what was not, such as {@code transient}
- * fields.
+ * Marks a method that runs after its object has been loaded from a store. Use it to rebuild state that is not saved,
+ * such as {@code transient} fields.
  *
  * <pre>{@code
  * class Account {

@@ -16,7 +16,7 @@ public final class AllInstancesFailedException extends FaultToleranceException i
     /**
      * Creates the exception.
      *
-     * @param message what failed
+     * @param message the detail message
      * @param failures each failure, in the order of the attempts; may be empty when there was no instance
      */
     public AllInstancesFailedException(String message, List<InstanceFailure> failures) {
@@ -37,10 +37,7 @@ public final class AllInstancesFailedException extends FaultToleranceException i
         return failures == null ? List.of() : failures;
     }
 
-    /**
-     * The shortest of the hints that the failures carry; zero unless each carries one, as an instance
-     * without a hint may be asked again at any time.
-     */
+    /** Returns the shortest delay that the failures ask for, or zero if any failure has no such hint. */
     @Override
     public Duration retryAfter() {
         Duration shortest = Duration.ZERO;
@@ -60,7 +57,7 @@ public final class AllInstancesFailedException extends FaultToleranceException i
      * The failure of one instance.
      *
      * @param instance the id of the instance, or the name of the alternate method
-     * @param failure what it threw
+     * @param failure the exception that it threw
      */
     public record InstanceFailure(String instance, Throwable failure) {}
 }

@@ -47,8 +47,9 @@ public @interface Atomic {
     ChronoUnit lockTimeoutUnit() default ChronoUnit.SECONDS;
 
     /**
-     * Whether arguments of classes that are not woven are copied before the call, with all that they hold, and restored if it fails: a list that a library has
-     * made, an {@code AtomicInteger}. They are not locked. One that cannot be copied, such as a stream, is refused.
+     * Whether arguments of unwoven classes, such as a list created by a library or an {@code AtomicInteger}, are
+     * deep-copied before the call and restored if it fails. They are not locked. An argument that cannot be copied,
+     * such as a stream, is rejected.
      */
     boolean arguments() default false;
 }

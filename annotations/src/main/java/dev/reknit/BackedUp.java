@@ -8,22 +8,23 @@ import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Puts files back as they were when the method throws: contents, links, permissions and times. What it has created there is deleted.
+ * Rolls back files when the method throws: contents, links, permissions and times. Files that it created are deleted.
  *
  * <pre>{@code
  * @BackedUp("data/reports")
  * void rewriteReports() throws IOException { ... }
  * }</pre>
  *
- * <p>The files are backed up before each attempt, so each attempt of a {@link Retry} finds what the first one found. Only those are read that have
- * changed since the call before. If the method returns a stage, they are put back when that fails. If the caller has cancelled, or the time
- * was over, they are put back when it ends.
+ * <p>The files are backed up before each attempt, so every attempt of a {@link Retry} starts from the same files. Only
+ * files that changed since the previous call are read. If the method returns a stage, the files are restored when the
+ * stage fails; after a cancellation or timeout, when it finishes.
  *
- * <p>Calls on the same files take turns, since putting back would undo the work of the other; also those of several programs, if they name the same
- * path. A call within another one, on the same thread, goes on at once. What code without the annotation writes there meanwhile is put back, too.
- * Stores of durable objects and folders of backups are left alone.
+ * <p>Calls on the same path run one at a time, even across processes, because a rollback would undo the other call's
+ * work. Nested calls on one thread do not wait. Concurrent writes by unannotated code are rolled back too. Stores of
+ * durable objects and backup repositories are excluded.
  *
- * <p>If the process dies in the method, the files stay as they are. The next call says so in the log, and keeps the backup for {@code reknit restore}.
+ * <p>If the process dies in the method, the files are not rolled back. The next call logs this, and keeps the backup
+ * for {@code reknit restore}.
  *
  * <p>Needs {@code reknit-durable}, which {@code reknit-runtime} brings.
  *
@@ -33,10 +34,16 @@ import java.time.temporal.ChronoUnit;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface BackedUp {
-    /** One or more folders or files, from the working directory; they need not be there yet. Example: {@code {"data/reports", "index.json"}}. */
+    /**
+     * One or more folders or files, relative to the working directory; they need not exist yet. Example: {@code
+     * {"data/reports", "index.json"}}.
+     */
     String[] value();
 
-    /** A folder that has the folders of backups. Unless told, that of {@code data/reports} is beside it: {@code data/.reports.reknit-backup}. */
+    /**
+     * The parent folder of the backup repositories. By default, {@code data/reports} is backed up to
+     * {@code data/.reports.reknit-backup}.
+     */
     String to() default "";
 
     /** Glob patterns of names or paths that are neither backed up nor rolled back. Example: {@code "*.tmp"}. */

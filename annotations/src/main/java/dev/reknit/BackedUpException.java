@@ -3,8 +3,8 @@ package dev.reknit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a {@link BackedUp} method could not be backed up, and it was not called. Among the suppressed exceptions of the method's own failure: they could
- * not be put back.
+ * Thrown when the files of a {@link BackedUp} method cannot be backed up; the method is not called. As a suppressed
+ * exception of the method's own failure, it reports that the files could not be restored.
  */
 public final class BackedUpException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -13,7 +13,7 @@ public final class BackedUpException extends FaultToleranceException {
      * Creates the exception.
      *
      * @param message the method, the files, and what to do
-     * @param cause what the file system said; null for nothing
+     * @param cause the file system's exception, or null
      */
     public BackedUpException(String message, @Nullable Throwable cause) {
         super("BackedUp", message, cause);

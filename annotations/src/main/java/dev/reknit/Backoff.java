@@ -1,6 +1,6 @@
 package dev.reknit;
 
-/** How the wait between attempts grows. Jitter is added afterwards, whatever is chosen. */
+/** The growth of the delay between attempts. Jitter is added afterwards. */
 public enum Backoff {
     /** The same wait each time. */
     FIXED,
@@ -10,7 +10,7 @@ public enum Backoff {
 
     /**
      * The waits grow as the Fibonacci numbers 1, 2, 3, 5, 8, … times {@link Retry#delay()}, up to
-     * {@link Retry#maxDelay()}: slower than doubling, faster than a straight line.
+     * {@link Retry#maxDelay()}: more slowly than by doubling.
      */
     FIBONACCI
 }

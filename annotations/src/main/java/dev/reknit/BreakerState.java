@@ -2,16 +2,16 @@ package dev.reknit;
 
 /** The state of a {@link CircuitBreaker}. */
 public enum BreakerState {
-    /** Calls pass; their outcomes are watched. */
+    /** Calls are admitted, and their outcomes are recorded. */
     CLOSED,
     /** Calls are rejected. */
     OPEN,
-    /** A few calls pass on trial, the others are rejected. */
+    /** A few trial calls are admitted; the others are rejected. */
     HALF_OPEN,
-    /** Calls are rejected until somebody resets it. */
+    /** Calls are rejected until the breaker is reset. */
     FORCED_OPEN,
-    /** Calls pass whatever becomes of them, until somebody resets it; failures are counted. */
+    /** All calls are admitted until the breaker is reset; failures are still counted. */
     FORCED_CLOSED,
-    /** Calls pass and nothing is counted, until somebody resets it. */
+    /** All calls are admitted and nothing is counted, until the breaker is reset. */
     DISABLED
 }

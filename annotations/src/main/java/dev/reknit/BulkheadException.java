@@ -1,8 +1,8 @@
 package dev.reknit;
 
 /**
- * A {@link Bulkhead} had no permit: too many attempts run, and no more may wait or this one waited too long. The
- * method was not called. {@link Retry} tries again as after any other exception.
+ * Thrown when a {@link Bulkhead} has no free permit, and its queue is full or the wait timed out. The method was not
+ * called. {@link Retry} retries it like any other exception.
  */
 public final class BulkheadException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -10,7 +10,7 @@ public final class BulkheadException extends FaultToleranceException {
     /**
      * Creates the exception.
      *
-     * @param message the method, the numbers, and how to mend it
+     * @param message the method, the numbers, and how to fix it
      */
     public BulkheadException(String message) {
         super("Bulkhead", message, null);

@@ -1,10 +1,9 @@
 package dev.reknit;
 
 /**
- * Calls of {@link Checkpointed} methods wait for each other in a circle, or for threads that have monitors and other locks. The
- * method was not run, and its object is as it was; when the failure leaves the outer call, that one's
- * state is restored and its object is free for the others. The message names the objects, the threads
- * and the methods.
+ * Thrown when calls of {@link Checkpointed} methods deadlock, with each other or with threads that hold other locks.
+ * The method was not run. When the exception leaves the outer call, that call is rolled back and releases its object.
+ * The message names the objects, threads and methods.
  */
 public final class CheckpointDeadlockException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -12,7 +11,7 @@ public final class CheckpointDeadlockException extends FaultToleranceException {
     /**
      * Creates the exception.
      *
-     * @param message who waits for whom
+     * @param message a description of the deadlock
      */
     public CheckpointDeadlockException(String message) {
         super("Checkpointed", message, null);

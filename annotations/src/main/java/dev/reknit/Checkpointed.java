@@ -9,41 +9,36 @@ import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Restores the state of the object when the method throws: every field, and every object that is
- * reachable from it and belongs to its state, has again what it had when the method was entered.
+ * On a method, rolls back the object's state when the method throws. On a class, also makes its objects durable.
  *
  * <pre>{@code
  * @Checkpointed
  * void book(Order order) throws RejectedException { ... }
  * }</pre>
  *
- * <p>State is what is reachable through the object's fields, except fields that are {@code
- * transient}, {@code static} or {@link Ephemeral}. Objects keep their identity: contents are put
- * back into the same objects, so that references held elsewhere stay valid. Woven classes and the JDK's
- * collections that they create log what is changed, so a call costs what it changes, however large the state
- * is; immutable values are shared; anything else is copied when the call opens or comes upon it. A
- * field that cannot be captured (a thread, a stream, an iterator) is refused while
- * weaving, with its path. What belongs to which kind, and what exactly is restored: {@code
- * docs/checkpoint.md}.
+ * <p>The state is everything reachable through the object's fields, except fields that are {@code transient},
+ * {@code static} or {@link Ephemeral}. Objects are restored in place, so references held elsewhere stay valid. Woven
+ * classes, and the JDK collections that they create, record their changes in an undo log, so the cost of a call depends
+ * on its changes and not on the size of the state. Immutable values are shared. Anything else is copied when the call
+ * starts or first accesses it. A field that cannot be captured, such as a thread, stream or iterator, fails the build.
+ * See {@code docs/checkpoint.md}.
  *
- * <p>What is logged is restored wherever it was changed by this call, on its thread: also in an
- * argument, or in an object that belongs to another checkpointed one.
+ * <p>Every tracked change that the call makes on its own thread is rolled back, even in an argument or in the state of
+ * another checkpointed object.
  *
- * <p>Calls of checkpointed methods on one object exclude each other; a thread may enter again. Calls that
- * would wait for each other in a circle are told so: {@link CheckpointDeadlockException}. Calls
- * nest: an inner one that throws takes back what was done since it was entered, an outer one everything.
- * With {@link Retry} each attempt starts from the state that the call found.
+ * <p>Checkpointed calls hold a reentrant lock on their object. A deadlock throws {@link CheckpointDeadlockException}.
+ * Calls nest: an inner call that throws rolls back its own changes, and an outer call rolls back everything. With
+ * {@link Retry}, every attempt starts from the same state.
  *
- * <p>The failure reaches the caller as the same object. Should restoring fail for some part, the
- * rest is restored all the same, and a {@link StateRestoreException} that names the parts is added to the
- * failure as suppressed. When something cannot be copied that the object itself refers to, {@link
- * StateCaptureException} is thrown before the method is run. What the method comes upon on its way does not
- * stop it: it goes on, and if it fails, a {@link StateRestoreException} names what may have changed.
+ * <p>The caller receives the original exception. If part of the state cannot be restored, the rest still is, and a
+ * suppressed {@link StateRestoreException} names that part. If a direct field of the object cannot be copied,
+ * {@link StateCaptureException} is thrown before the method runs. An uncopyable object that the method reaches later
+ * does not stop it; if the call then fails, a {@link StateRestoreException} names that object.
  *
- * <p><b>On a class</b>, its objects have a durable identity as well. Each of its instance methods that is not private and may
- * change something is a checkpointed call. What the object holds is written to a {@linkplain #store() store} when a trigger says
- * so, and an object that is constructed with the same {@linkplain #name() name} and {@link Key} later, in another process, has
- * the state of the last checkpoint again, and of all {@link Journaled} calls since:
+ * <p><b>On a class</b>, every non-private instance method that may change state is a checkpointed call. Checkpoints of
+ * the state are written to a {@linkplain #store() store}. An object that is constructed later with the same
+ * {@linkplain #name() name} and {@link Key}, even in another process, recovers the last checkpoint and all
+ * {@link Journaled} calls since:
  *
  * <pre>{@code
  * @Checkpointed(every = 1_000, keep = 3)
@@ -54,12 +49,12 @@ import java.time.temporal.ChronoUnit;
  *     OrderBook(String market) { this.market = market; }      // here the state is recovered
  *
  *     @Journaled
- *     void place(Order order) { ... }                         // safe on the disk when it returns
+ *     void place(Order order) { ... }                         // durable when it returns
  * }
  * }</pre>
  *
- * <p>Final fields keep what the constructor gave them; what they refer to is filled in place. Only one live object may have a name
- * and key. {@code docs/durability.md} says what is promised.
+ * <p>Final fields keep the references that the constructor assigned, and their targets are filled in place. Only one
+ * live object may have a given name and key. {@code docs/durability.md} states the guarantees.
  */
 @Documented
 @Inherited
@@ -67,36 +62,36 @@ import java.time.temporal.ChronoUnit;
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface Checkpointed {
 
-    /** Which failures restore the state, with subclasses. */
+    /** The exceptions that cause a rollback, including subclasses. */
     Class<? extends Throwable>[] restoreOn() default {Throwable.class};
 
-    /** Which failures leave the state as it is, with subclasses; wins over {@link #restoreOn()}. */
+    /** The exceptions that cause no rollback, including subclasses; takes precedence over {@link #restoreOn()}. */
     Class<? extends Throwable>[] skipOn() default {};
 
     /**
-     * Whether the arguments, and what is reachable from them, are restored as well, if they are of a
-     * kind that is copied. What logs its own changes is restored in any case.
+     * Whether untracked arguments, and the objects reachable from them, are copied and rolled back too. Tracked objects
+     * are always rolled back.
      */
     boolean arguments() default false;
 
     /**
-     * On a class: what its objects are called in the store, so that the class may be renamed and moved. Default: the class's binary
-     * name.
+     * On a class: the name of its objects in the store, which lets you rename or move the class. Default: the class's
+     * binary name.
      */
     String name() default "";
 
     /**
-     * On a class: which store, by the name that the configuration gives it: {@code reknit.store.<name>.folder}. Default: the
-     * store {@code default}, in the folder {@code reknit-store} of the working directory.
+     * On a class: the name of its store, as in {@code reknit.store.<name>.folder}. Default: the store {@code default},
+     * in the folder {@code reknit-store} of the working directory.
      */
     String store() default "default";
 
-    /** On a class: a checkpoint after so many checkpointed calls that succeeded; 0: not by number. */
+    /** On a class: the number of successful calls after which a checkpoint is written; 0 disables this trigger. */
     int every() default 0;
 
     /**
-     * On a class: a checkpoint each time so much has passed, if anything was changed, in {@link #intervalUnit()}; 0: not by time; {@link
-     * #AUTO}: chosen from the measured cost of a checkpoint and the rate of failures.
+     * On a class: the time between checkpoints of a changed object, in {@link #intervalUnit()}; 0 disables this
+     * trigger. {@link #AUTO} derives it from the measured cost of a checkpoint and the failure rate.
      */
     @InUnit("intervalUnit")
     long interval() default 0;

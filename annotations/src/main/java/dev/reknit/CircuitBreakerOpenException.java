@@ -6,8 +6,8 @@ import java.time.Duration;
  * A call was rejected because its {@link CircuitBreaker} is open, or half-open with all trials under way. The method
  * was not run.
  *
- * <p>It is no {@link RetryAfter}: a {@link Retry} around would sit out the delay. Where that is wanted, set {@link
- * Retry#delay()}.
+ * <p>It does not implement {@link RetryAfter}, because an enclosing {@link Retry} would then wait for the whole delay.
+ * If you want that, set {@link Retry#delay()}.
  */
 public final class CircuitBreakerOpenException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -20,7 +20,7 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
      * Creates the exception.
      *
      * @param breaker the method, or the name of the breaker
-     * @param state what it is in: one that rejects
+     * @param state the state in which the breaker rejected the call
      * @param untilHalfOpen how long calls will still be rejected at least; zero if that is not known
      */
     public CircuitBreakerOpenException(String breaker, BreakerState state, Duration untilHalfOpen) {
@@ -47,12 +47,12 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
         return breaker;
     }
 
-    /** What the breaker was in: {@code OPEN}, {@code HALF_OPEN} or {@code FORCED_OPEN}. */
+    /** Returns the state of the breaker: {@code OPEN}, {@code HALF_OPEN} or {@code FORCED_OPEN}. */
     public BreakerState state() {
         return state;
     }
 
-    /** How long calls are still rejected for certain; zero unless {@code OPEN}. */
+    /** Returns the minimum time for which calls are still rejected; zero unless {@code OPEN}. */
     public Duration untilHalfOpen() {
         return untilHalfOpen;
     }

@@ -1,22 +1,22 @@
 package dev.reknit;
 
-/** When a call that is {@link Journaled} returns, and how soon its entry is forced to the disk. */
+/** Determines whether a {@link Journaled} call waits for the fsync of its journal entry. */
 public enum Durability {
     /**
-     * Returns when the entry is safe; it is forced with whatever else is waiting. If several calls were forced together last time, it
-     * waits until as many have come, but at most half as long as forcing took, and 0.2 ms.
+     * Returns after the entry is fsynced. Concurrent calls share one fsync: if the previous fsync served several calls,
+     * this one waits for as many, but at most for half the duration of an fsync, and at most 0.2 ms.
      */
     SYNC,
 
     /**
-     * The same, but it waits for as many up to a millisecond: fewer forces, and so more calls in a second on a disk that is slow to
-     * force, at a longer wait for each. A thread that is alone does not wait.
+     * Like {@link #SYNC}, but waits up to a millisecond for other calls (group commit). This trades latency for
+     * throughput on a disk with slow fsyncs. A single thread does not wait.
      */
     GROUP,
 
     /**
-     * Returns at once; the entry is forced soon. A crash loses what was not: always the newest, never one before another that
-     * is kept.
+     * Returns before the entry is fsynced. A crash can lose the most recent calls, but never leaves a gap in the
+     * journal.
      */
     ASYNC
 }

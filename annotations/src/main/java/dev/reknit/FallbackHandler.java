@@ -1,14 +1,14 @@
 package dev.reknit;
 
 /**
- * Answers in place of a call that failed; named by {@link Fallback#value()}.
+ * Supplies the result of a failed call; named by {@link Fallback#value()}.
  *
- * @param <T> what the guarded method returns; a stage for an asynchronous method
+ * @param <T> the return type of the guarded method; a stage for an asynchronous method
  */
 @FunctionalInterface
 public interface FallbackHandler<T> {
     /**
-     * Gives the answer. May be called by several threads at once.
+     * Returns the fallback result. May be called by several threads at once.
      *
      * @throws Exception any failure; it reaches the caller of the guarded method
      */

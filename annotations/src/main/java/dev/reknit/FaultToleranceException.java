@@ -3,8 +3,8 @@ package dev.reknit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root of what Reknit throws of its own accord. An application's exceptions are never wrapped in
- * it: they reach the caller as the object that was thrown.
+ * The base class of the exceptions that policies throw. An application's exceptions are not wrapped in it: they reach
+ * the caller unchanged.
  */
 public abstract class FaultToleranceException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -16,8 +16,8 @@ public abstract class FaultToleranceException extends RuntimeException {
      * Creates the exception.
      *
      * @param policy the simple name of the annotation, such as {@code Redundant}
-     * @param message what happened, where, and how to mend it
-     * @param cause what led to it, or null
+     * @param message what happened, where, and how to fix it
+     * @param cause the cause, or null
      */
     protected FaultToleranceException(String policy, String message, @Nullable Throwable cause) {
         super(message, cause);

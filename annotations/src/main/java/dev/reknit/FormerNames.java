@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The names that a class or field had when older checkpoints were written: what is found under one of them is its own.
+ * Lists the former names of a renamed class or field, so that state saved under those names is still recovered.
  *
  * <pre>{@code
  * @FormerNames("com.acme.Order")            // on a class: binary names
@@ -17,9 +17,9 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>On a class that is {@link Checkpointed} as a whole, they are also names that its objects had in the store, by default the binary name of the class: what is there under
- * them and the same {@link Key} is gone on from. If there is something under the name of today that does not go on from it, the object is not
- * recovered: {@link StateRecoveryException}.
+ * <p>On a {@link Checkpointed} class, they are also former names of its objects in the store, which default to the
+ * binary class name. An object continues from the state stored under such a name and the same {@link Key}. If the store
+ * also has an unrelated state under the current name, recovery throws {@link StateRecoveryException}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Says of an annotation's attribute that it is a duration, and which other attribute holds its unit. What is
- * configured for it may then be a duration such as {@code 1.5s}, and is converted. Such an attribute is a {@code
- * long}, and its unit a {@link java.time.temporal.ChronoUnit}.
+ * Marks an annotation attribute as a duration, and names the attribute that holds its unit. Its configured value may
+ * then be a duration such as {@code 1.5s}, and is converted. Such an attribute is a {@code long}, and its unit a
+ * {@link java.time.temporal.ChronoUnit}.
  *
  * <pre>{@code
  * @InUnit("delayUnit")

@@ -7,18 +7,18 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes each call of the method durable before it returns. What a failed call would roll back, a returned call has
- * saved.
+ * Makes each call of the method durable before it returns. A successful call saves exactly the changes that a failed
+ * call would roll back.
  *
  * <pre>{@code
  * @Journaled
  * void place(Order order) { ... }
  * }</pre>
  *
- * <p>For instance methods of a class that is {@link Checkpointed} as a whole. If the body returns, its changes to the
- * object are written to the store's log as one redo record. If it throws, or a change cannot be saved, they are rolled
- * back. Recovery applies the records and does not run the method, so the body may use clocks, randomness and services.
- * That does not hold for objects that {@linkplain JournalMode#CALLS log calls}.
+ * <p>For instance methods of a {@link Checkpointed} class. If the body returns, its changes to the object are written
+ * to the store's journal (write-ahead log) as one redo record. If it throws, or a change cannot be saved, they are
+ * rolled back. Recovery applies the records and does not run the method, so the body may use clocks, randomness and
+ * services. That does not hold for objects that {@linkplain JournalMode#CALLS log calls}.
  *
  * <p>A journaled method that another one of the same object calls is part of that call. To change several durable
  * objects together, use {@link Atomic}.
@@ -28,7 +28,7 @@ import java.lang.annotation.Target;
 @Target(ElementType.METHOD)
 public @interface Journaled {
 
-    /** When the call returns. */
+    /** Whether the call waits for the fsync. */
     Durability durability() default Durability.SYNC;
 
     /**

@@ -16,8 +16,8 @@ import java.lang.annotation.Target;
  * String fetch(@Key String host, String path) { … }
  * }</pre>
  *
- * <p>On a field of a class that is {@link Checkpointed} as a whole, it marks the one that tells its objects apart in the
- * store: final, and a string, an integer number, a {@link java.util.UUID} or an enum constant. A class has at most one.
+ * <p>On a field of a {@link Checkpointed} class, it marks the key that identifies each object in the store. The field
+ * is final, and a string, an integer, a {@link java.util.UUID} or an enum constant. A class has at most one.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

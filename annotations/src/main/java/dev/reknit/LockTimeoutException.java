@@ -1,8 +1,9 @@
 package dev.reknit;
 
 /**
- * An {@link Atomic} method has waited too long for an object that another thread uses, or another call for one that an atomic method holds. When the
- * failure leaves the method, all that it changed is as it was. The message names the object, the method and the thread.
+ * Thrown when an {@link Atomic} method times out waiting for an object's lock, or another call times out waiting for an
+ * object that an atomic method holds. The method is rolled back when the exception leaves it. The message names the
+ * object, method and thread.
  */
 public final class LockTimeoutException extends FaultToleranceException {
     private static final long serialVersionUID = 1;

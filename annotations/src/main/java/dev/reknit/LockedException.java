@@ -3,8 +3,8 @@ package dev.reknit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Locked} method did not get its lock, and was not called; or it lost the lock, or the lead of {@link LeaderOnly}, while it ran. The message
- * says which.
+ * A {@link Locked} method did not get its lock, and was not called; or it lost the lock, or the leadership of
+ * {@link LeaderOnly}, while it ran. The message says which.
  */
 public final class LockedException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public final class LockedException extends FaultToleranceException {
      *
      * @param policy the simple name of the annotation
      * @param message the method, the lock, who has it, and what to do
-     * @param cause what the method threw, or what kept the lock from being taken; null for nothing
+     * @param cause the exception of the method or of the lock store, or null
      */
     public LockedException(String policy, String message, @Nullable Throwable cause) {
         super(policy, message, cause);

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of a {@link Redundant} field with {@link Strategy#VOTE} answered, but no answer has a majority of their votes.
- * {@link #answers()} has what each said. What the last of those that failed threw is the cause.
+ * The instances of a {@link Redundant} field with {@link Strategy#VOTE} answered, but no answer has a majority of their
+ * votes. {@link #answers()} lists the answers. The cause is the last exception that an instance threw.
  */
 public final class NoMajorityException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -42,11 +42,11 @@ public final class NoMajorityException extends FaultToleranceException {
     }
 
     /**
-     * What one instance said.
+     * The answer of one instance.
      *
-     * @param instance what the instance calls itself
-     * @param value what it returned; null if it failed
-     * @param failure what it threw; null if it returned
+     * @param instance the id of the instance
+     * @param value its result; null if it failed
+     * @param failure its exception; null if it returned
      */
     public record Answer(
             String instance,

@@ -16,8 +16,8 @@ public final class OutcomeUnknownException extends FaultToleranceException {
     /**
      * Creates the exception for a {@link Replicated} call, for which a retry {@linkplain #isRetrySafe is safe}.
      *
-     * @param message the call, and what kept it from being answered
-     * @param cause what was thrown on the way, or null
+     * @param message the call, and why it got no answer
+     * @param cause the cause, or null
      */
     public OutcomeUnknownException(String message, @Nullable Throwable cause) {
         this("Replicated", message, cause, true);

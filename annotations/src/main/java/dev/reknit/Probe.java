@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Tells whether an instance behind a {@link Redundant} field is up, also while it gets no calls. It stands on a method without
- * parameters of the interface that the instances share. What the method returns is what is done:
+ * Marks the health check for the instances behind a {@link Redundant} field. Put it on a method without parameters of
+ * their interface. The return type selects the kind of check:
  *
  * <ul>
  *   <li>{@code boolean}: the instance is up if it returns true;
@@ -28,8 +28,8 @@ import java.time.temporal.ChronoUnit;
  * }</pre>
  *
  * <p>An instance gets no calls before its first successful probe, nor while it is down, unless no other is left. Probes
- * begin one interval after the field's object was constructed, or with the first call, which then waits for them. For an
- * interface that you cannot annotate, see {@link Redundant#probe()}.
+ * begin one interval after the field's object was constructed, or with the first call, which then waits for them. For
+ * an interface that you cannot annotate, see {@link Redundant#probe()}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -49,17 +49,17 @@ public @interface Probe {
     /** The unit of {@link #timeout()}. */
     ChronoUnit timeoutUnit() default ChronoUnit.MILLIS;
 
-    /** After how many successes in a row an instance that was down is up; 1 or more. */
+    /** The number of consecutive successes that marks an instance as up; 1 or more. */
     int rise() default 2;
 
-    /** After how many failures in a row an instance is down; 1 or more. */
+    /** The number of consecutive failures that marks an instance as down; 1 or more. */
     int fall() default 3;
 
     /**
-     * Judges by how unusual the silence of an instance is, instead of by failures in a row. Successful probes are its
-     * heartbeats; the usual time between them is learned. The instance is down when a longer silence has the probability 10<sup>-phi</sup>: 8 is usual with short intervals such as
-     * 100 ms (Hayashibara et al., <cite>The φ accrual failure detector</cite>, 2004). 0, the default, for failures in a
-     * row, which also judge an instance that has never answered.
+     * The threshold of a phi accrual failure detector, which replaces {@link #fall()}; 0 disables it. The detector
+     * learns the intervals between successful probes, and marks an instance as down when the probability of its current
+     * silence falls to 10<sup>-phi</sup>. 8 is usual with short intervals such as 100 ms (Hayashibara et al., <cite>The
+     * φ accrual failure detector</cite>, 2004). {@link #fall()} still applies to an instance that has never answered.
      */
     double phi() default 0;
 }

@@ -3,8 +3,8 @@ package dev.reknit;
 import java.time.Duration;
 
 /**
- * A {@link RateLimit} let a call in too recently, or too many. The method was not called. {@link Retry} waits as
- * long as {@link #retryAfter()} says.
+ * Thrown when a call exceeds a {@link RateLimit}. The method was not called. {@link Retry} waits for
+ * {@link #retryAfter()} before the next attempt.
  */
 public final class RateLimitException extends FaultToleranceException implements RetryAfter {
     private static final long serialVersionUID = 1;
@@ -14,15 +14,15 @@ public final class RateLimitException extends FaultToleranceException implements
     /**
      * Creates the exception.
      *
-     * @param message the method, the numbers, and how to mend it
-     * @param retryAfter how long until a call may be let in
+     * @param message the method, the numbers, and how to fix it
+     * @param retryAfter the time until the next permit
      */
     public RateLimitException(String message, Duration retryAfter) {
         super("RateLimit", message, null);
         this.retryAfter = retryAfter;
     }
 
-    /** How long until a call may be let in, if no other comes first; more than zero. */
+    /** Returns the time until the next permit, unless another call takes it first; more than zero. */
     @Override
     public Duration retryAfter() {
         return retryAfter;

@@ -1,10 +1,10 @@
 package dev.reknit;
 
-/** When an object of a class that is {@link Checkpointed} gets the state that the store has for it. */
+/** Determines when an object of a {@link Checkpointed} class recovers its saved state. */
 public enum Recover {
     /** At the end of its construction. */
     AUTO,
 
-    /** When the program asks for it; until then the object is as its constructor left it. */
+    /** When the application calls {@code Checkpoints.recover}. Until then, the object has its initial state. */
     MANUAL
 }

@@ -8,10 +8,10 @@ import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Several instances, or several methods, stand in for one.
+ * Provides failover, load balancing or voting across several instances, methods or replicas.
  *
- * <p><b>On a field</b> of an interface type, {@link #from()} names what gives the instances, and the
- * field acts as one instance over them. The field is filled by Reknit; the class does not assign it.
+ * <p><b>On a field</b> of an interface type, {@link #from()} names the source of the instances. Reknit assigns the
+ * field a proxy for this pool; the class must not assign it.
  *
  * <pre>{@code
  * private final List<Mirror> mirrors = ...;
@@ -20,26 +20,26 @@ import java.time.temporal.ChronoUnit;
  * private Mirror mirror;
  * }</pre>
  *
- * <p>A call goes to one instance; when it fails, to the next, until one succeeds. An instance that
- * failed {@link #ejectAfter()} times in a row is passed over for {@link #ejectionTime()}, longer each
- * time it happens again, and is then tried anew. No more than {@link #maxEjectedPercent()} of the
- * instances are passed over at once. When all fail, the caller gets an {@link
- * AllInstancesFailedException} that carries every failure. {@link Classify} and {@link Idempotent}, on the field or on
- * a method of its interface, determine what counts as a failure and whether a call may be sent again.
+ * <p>A call goes to one instance; when it fails, to the next, until one succeeds. An instance that failed
+ * {@link #ejectAfter()} times in a row is ejected for {@link #ejectionTime()}, longer each time it happens again, and
+ * is then tried again. No more than {@link #maxEjectedPercent()} of the instances are ejected at once. When all fail,
+ * the caller gets an {@link AllInstancesFailedException} that carries every failure. {@link Classify} and
+ * {@link Idempotent}, on the field or on a method of its interface, determine what counts as a failure and whether a
+ * call may be sent again.
  *
- * <p><b>On a method</b>, {@link #alternates()} names other methods that do the same in another way,
- * and {@link #accept()} a test of the result: a recovery block (Randell, <cite>System structure for
- * software fault tolerance</cite>, 1975). They are tried in their order when the method fails or its
- * result is not accepted.
+ * <p><b>On a method</b>, {@link #alternates()} names alternative implementations, and {@link #accept()} a test of the
+ * result: a recovery block (Randell, <cite>System structure for software fault tolerance</cite>, 1975). They are tried
+ * in their order when the method fails or its result is not accepted.
  *
  * <pre>{@code
  * @Redundant(alternates = {"viaMirror", "viaCache"}, accept = "plausible")
  * Rate rate(Currency currency) throws IOException { ... }
  * }</pre>
  *
- * <p><b>On a class</b> that is {@link Checkpointed}, {@code new} constructs several {@link #replicas()} and returns a front without
- * state. A call that fails on one replica is rolled back and made on the next; with {@link Strategy#VOTE}, the majority decides. The
- * attributes about failures, ejection and votes hold as on a field; the methods that they name are static.
+ * <p><b>On a class</b> that is {@link Checkpointed}, {@code new} constructs several {@link #replicas()} and returns a
+ * proxy without state. A call that fails on one replica is rolled back and retried on the next; with
+ * {@link Strategy#VOTE}, the majority decides. The attributes about failures, ejection and votes apply as on a field;
+ * the methods that they name are static.
  *
  * <pre>{@code
  * @Checkpointed
@@ -53,17 +53,18 @@ import java.time.temporal.ChronoUnit;
 public @interface Redundant {
 
     /**
-     * On a field: the name of a method without parameters, or of a field, of this class or a superclass, that gives an
-     * {@link Iterable}, an array, a {@link java.util.stream.Stream} (methods only) or a {@link java.util.function.Supplier}
-     * of one of these. It is asked at each call, so that the instances may change while the program runs. Static if the
-     * annotated field is. {@code dev.reknit.runtime.redundancy.Members} reads instances from a file or from DNS.
+     * On a field: the name of a method without parameters, or of a field, of this class or a superclass, that supplies
+     * an {@link Iterable}, an array, a {@link java.util.stream.Stream} (methods only) or a
+     * {@link java.util.function.Supplier} of one of these. It is read on each call, so the instances may change at run
+     * time. Static if the annotated field is. {@code dev.reknit.runtime.redundancy.Members} reads instances from a file
+     * or from DNS.
      */
     String from() default "";
 
     /**
      * On a field: which instance a call goes to first. If a parameter of the interface's method has {@link Key}, calls
-     * with equal keys go to the same instance as long as it is fit, and few keys move when instances come or go; not
-     * with {@link Strategy#VOTE}.
+     * with equal keys go to the same instance as long as it is healthy, and few keys move when instances join or leave;
+     * not with {@link Strategy#VOTE}.
      */
     Strategy strategy() default Strategy.FAILOVER;
 
@@ -71,18 +72,18 @@ public @interface Redundant {
     String[] alternates() default {};
 
     /**
-     * The name of a method of this class that says whether a result is accepted; empty to accept any. It takes the
-     * result as its only parameter and returns {@code boolean}. On a field, it tests the results of those methods of the
-     * interface that give what it takes; an instance whose result is not accepted has failed.
+     * The name of a method of this class that tests whether a result is accepted; empty to accept any. It takes the
+     * result as its only parameter and returns {@code boolean}. On a field, it tests the results of those methods of
+     * the interface whose return type it accepts; an instance whose result is not accepted has failed.
      */
     String accept() default "";
 
-    /** Which failures lead to the next instance or alternate, with subclasses. */
+    /** The exceptions that cause a failover to the next instance or alternate, including subclasses. */
     Class<? extends Throwable>[] failOn() default {Exception.class};
 
     /**
-     * Which failures reach the caller at once, with subclasses; wins over {@link #failOn()}. It also covers the {@link
-     * TimeoutException} of {@link #timeout()}.
+     * The exceptions that reach the caller without a failover, including subclasses; takes precedence over
+     * {@link #failOn()}. It also covers the {@link TimeoutException} of {@link #timeout()}.
      */
     Class<? extends Throwable>[] skipOn() default {};
 
@@ -123,7 +124,7 @@ public @interface Redundant {
      */
     boolean failBack() default true;
 
-    /** On a field: after how many failures in a row an instance is ejected; 0 for never. */
+    /** On a field: the number of consecutive failures that ejects an instance; 0 for never. */
     int ejectAfter() default 5;
 
     /** On a field: how long the first ejection lasts, in {@link #ejectionTimeUnit()}; the n-th in succession lasts n times as long. 1 or more. */
@@ -144,31 +145,31 @@ public @interface Redundant {
     int maxEjectedPercent() default 50;
 
     /**
-     * On a field: the share of the instances, in percent from 0 to 100, that must be in use. While fewer are, ejected
-     * ones get calls as well, since the few would be overrun. With 0, the default, they do only when no other is left.
+     * On a field: the panic threshold, in percent from 0 to 100. While a smaller share of the instances is in service,
+     * ejected ones receive calls too, so that the rest are not overloaded. With the default of 0, they receive calls
+     * only when no other is left.
      */
     int panicPercent() default 0;
 
     /**
-     * On a field: how long an instance that is back from an ejection, or that has joined, gets fewer calls than the
-     * others, in {@link #ejectionTimeUnit()}: a tenth at first, then more and more. 0, the default, for no such time.
+     * On a field: the time over which the traffic of a new or returning instance ramps up from a tenth to its full
+     * share, in {@link #ejectionTimeUnit()}; 0 disables it.
      */
     @InUnit("ejectionTimeUnit")
     long slowStart() default 0;
 
     /**
-     * On a field: ejects instances that fail more often than the others, even if not in a row. It is how many standard
-     * deviations the share of successes of an instance may lie below the mean of all; 1.9 is usual. 0, the default,
-     * never ejects for this reason. It acts in groups of more than its square plus one instances, as in smaller ones none can lie so far
-     * from the mean: 1.9 needs five, 1.3 three.
+     * On a field: enables outlier detection, which ejects an instance whose success rate is more than this many
+     * standard deviations below the mean; 0 disables it, and 1.9 is usual. The pool needs more than factor² + 1
+     * instances for that to be possible: five for 1.9, and three for 1.3.
      */
     double outlierFactor() default 0;
 
-    /** On a field: over what time the shares of successes are taken, in {@link #ejectionTimeUnit()}; 1 or more. */
+    /** On a field: the interval over which success rates are measured, in {@link #ejectionTimeUnit()}; 1 or more. */
     @InUnit("ejectionTimeUnit")
     long outlierInterval() default 10_000;
 
-    /** On a field: how many calls an instance must have had in that time for its share to count; 1 or more. */
+    /** On a field: the minimum number of calls in that interval for an instance's success rate to count; 1 or more. */
     int outlierCalls() default 100;
 
     /**
@@ -179,10 +180,9 @@ public @interface Redundant {
     String weight() default "";
 
     /**
-     * On a field: how long an instance may take, in {@link #timeoutUnit()}; 0, the default, for any time. One that takes
-     * longer is called off, which interrupts it or cancels its stage, and has failed with a {@link TimeoutException}. The
-     * call goes on to the next at once, even if the instance does not react. For this, instances are called on threads of
-     * the runtime's own.
+     * On a field: the timeout per instance, in {@link #timeoutUnit()}; 0 for none. A late attempt is interrupted, or
+     * its stage cancelled, and fails with a {@link TimeoutException}. The call fails over at once, even if the instance
+     * ignores the interrupt. With a timeout, instances are called on Reknit's worker threads.
      */
     @InUnit("timeoutUnit")
     long timeout() default 0;
@@ -191,9 +191,9 @@ public @interface Redundant {
     ChronoUnit timeoutUnit() default ChronoUnit.MILLIS;
 
     /**
-     * On a field with {@link Strategy#FASTEST}: how long an instance may take before another is asked as well, in {@link
-     * #delayUnit()}. With {@link Strategy#VOTE}: how long the remaining votes are waited for, on the side, once the caller has its
-     * answer. 0 or more.
+     * On a field with {@link Strategy#FASTEST}: how long an instance may take before another is called as well, in
+     * {@link #delayUnit()}. With {@link Strategy#VOTE}: how long the remaining votes are awaited in the background once
+     * the caller has its answer. 0 or more.
      */
     @InUnit("delayUnit")
     long delay() default 100;

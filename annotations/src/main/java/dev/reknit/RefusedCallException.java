@@ -1,8 +1,9 @@
 package dev.reknit;
 
 /**
- * A call that Reknit refuses because of how the program is written, such as an {@link Atomic} method within one that is only {@link Journaled}. Nothing
- * has changed, and the message says what to write instead. {@link Retry} does not repeat it, since it would be refused again.
+ * Thrown for a call that the structure of the program makes unsafe, such as an {@link Atomic} method called from one
+ * that is only {@link Journaled}. The call had no effect, and the message gives the fix. {@link Retry} does not retry
+ * it, since it would be rejected again.
  */
 public final class RefusedCallException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -10,7 +11,7 @@ public final class RefusedCallException extends IllegalStateException {
     /**
      * Creates the exception.
      *
-     * @param message what is refused, why, and what to write instead
+     * @param message the rejected call, the reason, and the fix
      */
     public RefusedCallException(String message) {
         super(message);

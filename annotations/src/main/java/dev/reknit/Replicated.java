@@ -8,7 +8,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The objects of the class may live on several machines at once, where they behave as one.
+ * Replicates the objects of a class across the members of a Raft cluster, where they behave like a single copy.
  *
  * <pre>{@code
  * @Replicated

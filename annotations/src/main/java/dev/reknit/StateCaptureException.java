@@ -3,9 +3,9 @@ package dev.reknit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that an object refers to could not be captured. The {@link Checkpointed} method was not run, and the object
- * is as it was. The message names the path of the field. Thrown by outermost calls only: what a call that is running comes
- * upon does not stop it ({@link StateRestoreException}).
+ * Thrown when part of an object's state cannot be captured for rollback. The {@link Checkpointed} method was not run.
+ * The message names the field path. Only outermost calls throw it; for objects that a running call reaches later, see
+ * {@link StateRestoreException}.
  */
 public final class StateCaptureException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -13,8 +13,8 @@ public final class StateCaptureException extends FaultToleranceException {
     /**
      * Creates the exception.
      *
-     * @param message the field path, what was found there, and how to mend it
-     * @param cause what reading it threw, or null
+     * @param message the field path, what was found there, and how to fix it
+     * @param cause the cause, or null
      */
     public StateCaptureException(String message, @Nullable Throwable cause) {
         super("Checkpointed", message, cause);

@@ -1,9 +1,10 @@
 package dev.reknit;
 
 /**
- * An instance behind a {@link Redundant} field with {@link Strategy#VOTE} whose answers depend on earlier calls. One that has
- * contradicted the majority, or missed a call, gets the state of the majority before it votes again. So that all have the same
- * calls in the same order, the field makes one call at a time. Durable objects of one class are treated so without this interface.
+ * An instance behind a {@link Redundant} field with {@link Strategy#VOTE} whose answers depend on earlier calls. One
+ * that has contradicted the majority, or missed a call, gets the state of the majority before it votes again. The field
+ * makes one call at a time, so that all instances see the same order. Durable objects of one class are synchronized in
+ * this way without this interface.
  *
  * @param <S> the state, in a form that all instances of the field understand
  */

@@ -3,9 +3,9 @@ package dev.reknit;
 import java.time.Duration;
 
 /**
- * An attempt took longer than {@link Timeout} allows. To {@link Retry} and other policies around it is a failure
- * as any other. What the method threw in the meantime, such as an {@link InterruptedException}, is {@linkplain
- * Throwable#getSuppressed() suppressed}.
+ * An attempt took longer than {@link Timeout} allows. {@link Retry} and other enclosing policies treat it like any
+ * failure. An exception that the method threw in the meantime, such as an {@link InterruptedException}, is
+ * {@linkplain Throwable#getSuppressed() suppressed}.
  */
 public final class TimeoutException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
@@ -16,7 +16,7 @@ public final class TimeoutException extends FaultToleranceException {
     /**
      * Creates the exception.
      *
-     * @param message which method took longer than what, and how to mend it
+     * @param message the method, its limit, and the fix
      * @param limit how long the attempt was allowed to take
      */
     public TimeoutException(String message, Duration limit) {

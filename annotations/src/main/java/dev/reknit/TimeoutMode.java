@@ -1,24 +1,23 @@
 package dev.reknit;
 
-/** How an attempt that takes too long is ended. */
+/** Determines how an attempt is stopped when it times out. */
 public enum TimeoutMode {
     /**
-     * The thread is interrupted; the caller goes on when the method has returned or thrown, whatever it
-     * did then. A method that ignores interrupts is waited for.
+     * Interrupts the calling thread. The call ends only when the method returns or throws, so a method that ignores
+     * interrupts delays the caller.
      */
     INTERRUPT,
 
     /**
-     * The caller goes on when the time is up. The method runs on another thread, a daemon of the runtime's own, which is
-     * then interrupted and may go on, unheard. Locks and transactions that are bound to the calling thread are not held
-     * there, so it is refused together with {@link Checkpointed} and on {@code synchronized} methods.
+     * Runs the method on a daemon thread, and releases the caller on time. The attempt is interrupted, but may keep
+     * running; its outcome is discarded. It does not hold the caller's locks and transactions, so this mode fails the
+     * build with {@link Checkpointed} or {@code synchronized}.
      */
     ABANDON,
 
     /**
-     * As {@link #ABANDON}, but the attempt is left alone: it is not interrupted, and goes on to its end, unheard. For
-     * methods that use what others use, too, and an interrupt breaks: it closes a {@link
-     * java.nio.channels.FileChannel} for everybody. Of a method that returns a stage or a future, that is not cancelled.
+     * Like {@link #ABANDON}, but the attempt is not interrupted, and its stage or future is not cancelled. Use it where
+     * an interrupt would break a shared resource: it closes a {@link java.nio.channels.FileChannel} for all threads.
      */
     DETACH
 }

@@ -243,7 +243,7 @@ final class TakeoverCommand implements Callable<Integer> {
         lines.add((dryRun ? "Would take over" : "Took over") + " with token " + shipment.token() + " at position "
                 + shipment.position() + ": " + ListCommand.size(shipment.bytes()) + " verified, in "
                 + WorkProgress.time(nanos) + ".");
-        lines.add((dryRun ? "Lost would be" : "Lost is") + " at most what was acknowledged after " + shipment.time()
-                + ", " + WorkProgress.time(age) + " before.");
+        lines.add("Calls acknowledged after " + shipment.time() + ", " + WorkProgress.time(age) + " ago, "
+                + (dryRun ? "could" : "may") + " be lost.");
     }
 }

@@ -62,7 +62,7 @@ class BackupTest {
                         .out())
                 .matches("backup 1 of .*: 1 files, 3 B restored in [0-9.]+ s\n");
         assertThat(above.resolve("may")).hasContent("old");
-        assertThat(Shelf.run("restore", target, "--to", data).err()).contains("Name another folder");
+        assertThat(Shelf.run("restore", target, "--to", data).err()).contains("Name another one");
         Files.delete(data.resolve("reports/may"));
         assertThat(Shelf.run("restore", target, "--to", data, "--replace").code())
                 .isZero();
@@ -200,7 +200,7 @@ class BackupTest {
                 .matches("store of .*/store at position \\d+ restored and verified in [0-9.]+ s\n");
         assertThat(Shelf.run("export", again).out())
                 .isEqualTo(Shelf.run("export", store).out());
-        assertThat(Shelf.run("restore", target, "--to", again).err()).contains("or pass --replace");
+        assertThat(Shelf.run("restore", target, "--to", again).err()).contains("or give --replace");
         assertThat(Shelf.run("restore", target, "--to", again, "--replace", "--at", "12")
                         .err())
                 .isEmpty();

@@ -69,7 +69,7 @@ class DamageTest {
         assertThat(verify.code()).isEqualTo(1);
         assertThat(verify.out()
                         .replace(folder.toString(), "FOLDER")
-                        .replaceAll("at byte \\d+ says", "at byte 184 says"))
+                        .replaceAll("at byte \\d+ shows", "at byte 184 shows"))
                 .isEqualTo(found);
         JsonNode json = new ObjectMapper()
                 .readTree(Shelf.run("repair", folder, "--json").out());

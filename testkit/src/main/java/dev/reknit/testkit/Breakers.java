@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Forces the circuit breakers of a test, also those that do not exist before the first call.
+ * Forces the circuit breakers of a test, including those that do not exist before the first call.
  *
  * <pre>{@code
  * @Test
@@ -22,8 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * }
  * }</pre>
  *
- * <p>Breakers of an object or a key are forced if they exist. To look at breakers, take {@link CircuitBreakers}. Safe for
- * use by several threads.
+ * <p>Per-instance and per-key breakers are forced only if they exist. To inspect breakers, use {@link CircuitBreakers}.
+ * Thread-safe.
  */
 public final class Breakers {
     private static final Set<BreakerState> FORCED =
@@ -37,8 +37,7 @@ public final class Breakers {
     }
 
     /**
-     * The breakers of the methods of a class that have a name, as called on its objects and those of its subclasses;
-     * or of its guard of that name.
+     * Selects the breakers of the methods or the guard with this name, in a class and its subclasses.
      *
      * @param method the name, without parameters
      */
@@ -46,7 +45,7 @@ public final class Breakers {
         return chosen.computeIfAbsent(new OfMethod(type, method), Chosen::new);
     }
 
-    /** The breaker that has a name of its own. */
+    /** Selects a named breaker. */
     public Chosen named(String name) {
         return chosen.computeIfAbsent(new Named(name), Chosen::new);
     }
@@ -91,7 +90,7 @@ public final class Breakers {
         }
     }
 
-    /** Some breakers. */
+    /** A selection of breakers. */
     public final class Chosen {
         private final Selection selection;
         private volatile boolean matched;
@@ -103,22 +102,22 @@ public final class Breakers {
             this.selection = selection;
         }
 
-        /** They reject calls until they are {@link #reset}. */
+        /** Rejects all calls until {@link #reset}. */
         public void forceOpen() {
             force(BreakerState.FORCED_OPEN);
         }
 
-        /** They let calls pass until they are {@link #reset}, whatever becomes of them. */
+        /** Admits all calls until {@link #reset}, and still records their outcomes. */
         public void forceClosed() {
             force(BreakerState.FORCED_CLOSED);
         }
 
-        /** They let calls pass and count nothing until they are {@link #reset}. */
+        /** Admits all calls and records nothing until {@link #reset}. */
         public void disable() {
             force(BreakerState.DISABLED);
         }
 
-        /** They decide by themselves again. */
+        /** Returns the breakers to normal operation. */
         public void reset() {
             force(BreakerState.CLOSED);
         }

@@ -11,8 +11,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes attempts of guarded methods fail, last or hang, inside all policies and just before the body, which is not
- * changed for it.
+ * Injects failures, delays and hangs into attempts of guarded methods, inside all policies and just before the body.
  *
  * <pre>{@code
  * @Test
@@ -23,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Attempts are counted for each fault, over all methods that it is for. Where several faults strike one attempt, it is
- * delayed by all of them, then hangs or fails. Faults hold for calls that begin after they were put in, until the test ends.
- * Safe for use by several threads.
+ * <p>Each fault counts attempts across all methods that it matches. If several faults hit one attempt, their delays add
+ * up, and then it hangs or fails. A fault applies to the calls that begin after it is installed, until the test ends.
+ * Thread-safe.
  */
 public final class Chaos {
     private final Environment environment;
@@ -39,18 +38,18 @@ public final class Chaos {
         this.random = new Random(seed);
     }
 
-    /** For all guarded methods. */
+    /** Selects all guarded methods. */
     public Faults everywhere() {
         return new Faults(this, "everywhere", (method, bean) -> true);
     }
 
-    /** For the guarded methods of a class, also as called on objects of its subclasses, and for its guards. */
+    /** Selects the guarded methods and guards of a class, including calls on its subclasses. */
     public Faults in(Class<?> type) {
         return new Faults(this, "in " + type.getSimpleName(), (method, bean) -> type.isAssignableFrom(bean));
     }
 
     /**
-     * For the guarded methods of a class that have a name, or for its guard of that name.
+     * Selects the guarded methods or the guard with this name.
      *
      * @throws IllegalArgumentException if the name has parentheses
      */
@@ -65,7 +64,7 @@ public final class Chaos {
                 (method, bean) -> type.isAssignableFrom(bean) && method.name().equals(name));
     }
 
-    /** How many attempts have been struck. */
+    /** Returns the number of attempts that faults have hit. */
     public int struck() {
         return struck.get();
     }

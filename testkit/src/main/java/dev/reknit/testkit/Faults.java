@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Which attempts are struck, all unless it is said otherwise. What strikes them, {@link #fail}, {@link #delay} or {@link
- * #hang}, puts the fault in. Immutable.
+ * A selection of attempts; by default, all. {@link #fail}, {@link #delay} and {@link #hang} install a fault for them.
+ * Immutable.
  */
 public final class Faults {
     private final Chaos chaos;
@@ -40,46 +40,46 @@ public final class Faults {
         this.plan = plan;
     }
 
-    /** The first attempts, so many of them. */
+    /** Selects the given number of initial attempts. */
     public Faults first(int attempts) {
         require(attempts >= 1, "first(" + attempts + ")", "1 or more");
         return when((number, chance) -> number <= attempts);
     }
 
-    /** Each n-th attempt: with 3 the third, the sixth, and so on. */
+    /** Selects every n-th attempt: with 3, the third, the sixth, and so on. */
     public Faults every(int n) {
         require(n >= 1, "every(" + n + ")", "1 or more");
         return when((number, chance) -> number % n == 0);
     }
 
-    /** Attempts by their numbers, from 1. */
+    /** Selects attempts by their numbers, from 1. */
     public Faults at(int... numbers) {
         Set<Integer> chosen = IntStream.of(numbers).boxed().collect(Collectors.toSet());
         require(chosen.stream().allMatch(each -> each >= 1), "at" + chosen, "1 or more");
         return when((number, chance) -> chosen.contains(number));
     }
 
-    /** A share of the attempts, 0 to 1, chosen by chance from the seed of the test. */
+    /** Selects a random share of the attempts, 0 to 1, using the seed of the test. */
     public Faults rate(double share) {
         require(share >= 0 && share <= 1, "rate(" + share + ")", "0 to 1");
         return when((number, chance) -> chance < share);
     }
 
-    /** They fail, each with an exception made for it. A stage fails with it. */
+    /** Fails each selected attempt, or its stage, with a new exception from the supplier. */
     public void fail(Supplier<? extends Throwable> failure) {
         put(strike -> strike.failing(failure.get()));
     }
 
-    /** They last longer, 0 or more, before the body runs. */
+    /** Delays each selected attempt by zero or more before the body runs. */
     public void delay(Duration by) {
         require(!by.isNegative(), "delay(" + by + ")", "0 or more");
         put(strike -> strike.later(by.toNanos()));
     }
 
     /**
-     * They do not end until their thread is interrupted, their stage is cancelled, or the test ends. Where time moves
-     * by itself, an attempt that hangs for {@value Hanging#LONGEST_DAYS} days fails with an {@link AssertionError}: nobody is going
-     * to end it.
+     * Blocks each selected attempt until its thread is interrupted, its stage is cancelled, or the test ends. With
+     * auto-advancing time, an attempt that hangs for {@value Hanging#LONGEST_DAYS} days fails with an
+     * {@link AssertionError}.
      */
     public void hang() {
         put(Strike::hanging);

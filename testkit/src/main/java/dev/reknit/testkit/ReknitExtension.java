@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The JUnit Jupiter extension behind {@link ReknitTest}. Registered without that annotation, by
- * {@code @ExtendWith}, it does as the annotation's defaults say.
+ * The JUnit Jupiter extension behind {@link ReknitTest}. Registered without that annotation, by {@code @ExtendWith}, it
+ * uses the annotation's defaults.
  */
 public final class ReknitExtension implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(ReknitExtension.class);

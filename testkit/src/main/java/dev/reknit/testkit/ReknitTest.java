@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs each test of a class, or one test method, in an environment of its own: virtual time, jitter
- * from a known seed, and recorded events instead of the log. For JUnit Jupiter 5.11 or later, and 6.
+ * Runs each test of a class, or one test method, in an isolated environment: virtual time, jitter from a known seed,
+ * and recorded events instead of the log. For JUnit Jupiter 5.11 or later, and 6.
  *
  * <pre>{@code
  * @ReknitTest
@@ -24,14 +24,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>A test, {@code @BeforeEach} and {@code @AfterEach} method may take {@link VirtualTime}, {@link
- * RecordedEvents}, {@link Chaos}, {@link Breakers}, {@link dev.reknit.runtime.Environment} and {@link
- * java.util.random.RandomGenerator} (the one that jitter is drawn from) as parameters. The
- * environment is that of the test's thread and of the threads it creates, so tests may run in
- * parallel; a pool that is older than the test does not see it.
+ * <p>A test, {@code @BeforeEach} and {@code @AfterEach} method may take {@link VirtualTime}, {@link RecordedEvents},
+ * {@link Chaos}, {@link Breakers}, {@link dev.reknit.runtime.Environment} and {@link java.util.random.RandomGenerator}
+ * (the one that jitter is drawn from) as parameters. The environment is that of the test's thread and of the threads it
+ * creates, so tests may run in parallel; a pool that is older than the test does not see it.
  *
- * <p>On a method it stands beside {@code @Test} and replaces the one on the class. It holds for
- * subclasses and {@code @Nested} classes, too.
+ * <p>On a test method, it replaces the annotation of the class. Subclasses and {@code @Nested} classes inherit it.
  */
 @Documented
 @Inherited
@@ -46,15 +44,15 @@ public @interface ReknitTest {
     boolean manual() default false;
 
     /**
-     * What jitter is drawn from; 0 for a new seed in each run. The JUnit configuration parameter or
-     * system property {@code reknit.seed} wins. A test that fails names its seed.
+     * The seed for jitter; 0 for a new seed in each run. The JUnit configuration parameter or system property
+     * {@code reknit.seed} wins. A test that fails names its seed.
      */
     long seed() default 0;
 
     /**
-     * Whether a test fails that leaves something behind: a task that is scheduled, a thread that
-     * sleeps, a permit that was not given back, an attempt that still runs on a thread of its own, a task or a listener that threw, a fault or a forced breaker of nothing that was called. It is looked at after {@code @AfterEach}, and not if
-     * the test has failed anyway.
+     * Whether leaks fail the test: a scheduled task, a sleeping thread, an unreleased permit, an attempt still running
+     * on a worker thread, a task or listener that threw, or a fault or forced breaker that matched no call. The check
+     * runs after {@code @AfterEach}, unless the test has already failed.
      */
     boolean leakCheck() default true;
 }

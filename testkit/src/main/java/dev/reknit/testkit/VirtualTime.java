@@ -15,8 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that passes only when a test says so. It is the clock and the scheduler of a {@link
- * dev.reknit.runtime.Environment}.
+ * Simulated time that the test controls. It is the clock and the scheduler of a {@link dev.reknit.runtime.Environment}.
  *
  * <pre>{@code
  * VirtualTime time = VirtualTime.autoAdvancing();
@@ -26,13 +25,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Time moves by {@link #advance}, {@link #advanceToNext} and {@link #await}, and where it is
- * {@linkplain #autoAdvancing() auto-advancing} also by a thread that sleeps. The thread that
- * moves it runs the tasks that fall due on the way, each at its own time; of those due at the same
- * time the one scheduled first. A task that is due at once still waits for the next move, if only by
- * {@link Duration#ZERO}: {@link #schedule} runs nothing itself.
+ * {@linkplain #autoAdvancing() auto-advancing} also by a thread that sleeps. The thread that moves it runs the tasks
+ * that fall due on the way, each at its own time; ties run in scheduling order. A task that is due at once still waits
+ * for the next move, if only by {@link Duration#ZERO}: {@link #schedule} runs nothing itself.
  *
- * <p>Safe for use by several threads. Where several move time at once the order of tasks depends on
- * them; for a test of several threads take {@linkplain #manual() manual} time.
+ * <p>Thread-safe. If several threads advance time at once, the order of tasks is not deterministic; use
+ * {@linkplain #manual() manual} time for such tests.
  */
 public final class VirtualTime implements Clock, Scheduler {
     /** Near the end of the range, so that a comparison that {@link System#nanoTime()} forbids fails. */
@@ -62,27 +60,27 @@ public final class VirtualTime implements Clock, Scheduler {
         this.autoAdvance = autoAdvance;
     }
 
-    /** Time that a sleeping thread moves forward to the end of its sleep, so that it returns at once. */
+    /** Creates virtual time in which a sleep advances the clock and returns at once. */
     public static VirtualTime autoAdvancing() {
         return new VirtualTime(true);
     }
 
     /**
-     * Time that a sleeping thread waits for, until another thread has moved it far enough. A task
-     * that sleeps on the thread that moves time moves it itself: nobody else would.
+     * Creates virtual time in which a sleep blocks until another thread advances the clock. A task that sleeps on the
+     * advancing thread advances the clock itself.
      */
     public static VirtualTime manual() {
         return new VirtualTime(false);
     }
 
-    /** The time since this was created, as it passed here. */
+    /** Returns the virtual time elapsed since creation. */
     public Duration now() {
         synchronized (lock) {
             return Duration.ofNanos(nowNanos);
         }
     }
 
-    /** The beginning of 2000, and what has passed since. */
+    /** Returns the start of the year 2000 plus the elapsed time. */
     @Override
     public Instant instant() {
         return Instant.parse("2000-01-01T00:00:00Z").plus(now());
@@ -138,7 +136,7 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     /**
-     * Moves time forward and runs what falls due, also what the tasks themselves schedule.
+     * Advances time and runs the tasks that fall due, including those that they schedule.
      *
      * @param by 0 or more; 0 runs what is due now
      * @throws IllegalArgumentException if {@code by} is negative; nothing has happened then
@@ -194,7 +192,7 @@ public final class VirtualTime implements Clock, Scheduler {
         return future.get();
     }
 
-    /** How long it is until each pending task, soonest first. */
+    /** Returns the remaining delay of each pending task, soonest first. */
     public List<Duration> pending() {
         synchronized (lock) {
             return tasks.stream()
@@ -205,7 +203,7 @@ public final class VirtualTime implements Clock, Scheduler {
         }
     }
 
-    /** How many threads sleep, waiting for somebody to move time; 0 where it is auto-advancing. */
+    /** Returns the number of threads waiting for time to advance; 0 if it is auto-advancing. */
     public int sleepers() {
         synchronized (lock) {
             return sleepers;
@@ -213,7 +211,7 @@ public final class VirtualTime implements Clock, Scheduler {
     }
 
     /**
-     * Waits, in the machine's time, until a number of threads sleep.
+     * Waits, in real time, until a number of threads sleep.
      *
      * @throws InterruptedException if the thread is or becomes interrupted; its flag is then cleared
      */
@@ -225,7 +223,7 @@ public final class VirtualTime implements Clock, Scheduler {
         }
     }
 
-    /** What tasks have thrown, in order. As the contract of a scheduler says, nobody else saw it. */
+    /** Returns the exceptions that scheduled tasks have thrown, in order. They are reported nowhere else. */
     public List<Throwable> failures() {
         synchronized (lock) {
             return List.copyOf(failures);

@@ -9,19 +9,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the spans of guarded calls to Micrometer Tracing, and so to Brave or OpenTelemetry.
+ * Sends the spans of guarded calls to Micrometer Tracing, and so to Brave or OpenTelemetry.
  *
  * <pre>{@code
  * Environment.system().trace(new MicrometerTracing(tracer), Tracing.Spans.RETRIED);
  * }</pre>
  *
- * <p>A span that failed has the tags {@code error} and {@code error.type}, both with the class of the failure. The tracer
- * does not get the failure itself: it would make a span event of it, with a message that may have secrets.
+ * <p>A span that failed has the tags {@code error} and {@code error.type}, both with the class of the failure. The
+ * tracer does not get the failure itself: it would make a span event of it, with a message that may have secrets.
  */
 public final class MicrometerTracing implements Tracing {
     private final Tracer tracer;
 
-    /** For a tracer. */
+    /** Creates an adapter for a tracer. */
     public MicrometerTracing(Tracer tracer) {
         this.tracer = tracer;
     }

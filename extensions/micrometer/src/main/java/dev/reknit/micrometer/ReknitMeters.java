@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Gives all meters of Reknit to registries of Micrometer, under the names in {@code docs/metrics.md}, until it is closed.
+ * Binds Reknit's meters to Micrometer registries, under the names in {@code docs/metrics.md}, until it is closed.
  *
  * <pre>{@code
  * ReknitMeters meters = new ReknitMeters();
@@ -26,13 +26,13 @@ public final class ReknitMeters implements MeterBinder, AutoCloseable {
     private final boolean successes;
     private final List<Metrics.Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
-    /** Those of the program. */
+    /** Creates a binder for the application's meters. */
     public ReknitMeters() {
         this(Environment.system(), List.of(), true);
     }
 
     /**
-     * Those of an environment.
+     * Creates a binder for the meters of an environment.
      *
      * @param tags are added to those of each meter
      * @param successes whether calls that succeed at once are counted, and times measured
@@ -48,7 +48,7 @@ public final class ReknitMeters implements MeterBinder, AutoCloseable {
         subscriptions.add(metrics.subscribe(new RegistryListener(registry, tags, successes)));
     }
 
-    /** The registries keep what they have, and get nothing more. */
+    /** Stops updating the registries, which keep their meters. */
     @Override
     public void close() {
         subscriptions.forEach(Metrics.Subscription::close);

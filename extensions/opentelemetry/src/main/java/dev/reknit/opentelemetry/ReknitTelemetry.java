@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells OpenTelemetry what Reknit does, until it is closed.
+ * Exports Reknit's spans, events and metrics to OpenTelemetry until it is closed.
  *
  * <pre>{@code
  * ReknitTelemetry.with(openTelemetry).start();
  * }</pre>
  *
- * <p>A call whose first attempt succeeds has no spans. It costs 0.2 µs more, as its end is looked at.
+ * <p>A call whose first attempt succeeds has no spans. It costs 0.2 µs more.
  */
 public final class ReknitTelemetry implements AutoCloseable {
     private final List<Runnable> endings;
@@ -23,12 +23,12 @@ public final class ReknitTelemetry implements AutoCloseable {
         this.endings = endings;
     }
 
-    /** All of it; what is not wanted can be switched off. */
+    /** Returns a builder with all signals enabled. */
     public static Builder with(OpenTelemetry telemetry) {
         return new Builder(telemetry);
     }
 
-    /** What is told. */
+    /** Selects the exported signals. */
     public static final class Builder {
         private final OpenTelemetry telemetry;
         private Tracing.Spans spans = Tracing.Spans.RETRIED;
@@ -62,12 +62,12 @@ public final class ReknitTelemetry implements AutoCloseable {
             return this;
         }
 
-        /** Begins, for the program. */
+        /** Starts exporting for the application. */
         public ReknitTelemetry start() {
             return start(Environment.system());
         }
 
-        /** Begins, for an environment. */
+        /** Starts exporting for an environment. */
         public ReknitTelemetry start(Environment environment) {
             List<Runnable> endings = new ArrayList<>();
             if (spans != Tracing.Spans.NONE) {

@@ -7,7 +7,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Guards publishers without weaving. Each subscription is a guarded call, and each attempt subscribes anew.
+ * Guards publishers without weaving. Each subscription is a guarded call, and each attempt subscribes again.
  *
  * <pre>{@code
  * Mono<Price> price = Publishers.guard(PRICES, client.price(article));
@@ -16,13 +16,16 @@ import reactor.core.publisher.Mono;
 public final class Publishers {
     private Publishers() {}
 
-    /** Guards it until it ends. */
+    /** Guards a {@code Mono} until it completes. */
     @SuppressWarnings("unchecked") // elements are handed on as they are
     public static <T> Mono<T> guard(Guard guard, Mono<T> source) {
         return (Mono<T>) new MonoResult().defer(call(guard, (Mono<Object>) source));
     }
 
-    /** Guards it until its first element; unlike a method, a guard gives back permits and locks then, too. */
+    /**
+     * Guards a {@code Flux} until its first element. Unlike a woven method, a guard also releases its permits and locks
+     * then.
+     */
     @SuppressWarnings("unchecked") // as above
     public static <T> Flux<T> guard(Guard guard, Flux<T> source) {
         return (Flux<T>) new FluxResult().defer(call(guard, (Flux<Object>) source));

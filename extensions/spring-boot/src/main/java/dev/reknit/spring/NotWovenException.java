@@ -1,6 +1,6 @@
 package dev.reknit.spring;
 
-/** Beans have annotations of Reknit's, and nothing acts on them. The message names them, and what to add. */
+/** Thrown when annotated beans are not woven. The message names them, and the fix. */
 public final class NotWovenException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

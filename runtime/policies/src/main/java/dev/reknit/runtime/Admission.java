@@ -3,24 +3,23 @@ package dev.reknit.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a policy does about a call whose first attempt succeeds: let it in, and take note when it is out. Woven
- * code asks it directly, without a {@link Run}, so it allocates nothing; everything else that becomes of a call is
- * the business of the policy's {@link Layer}, which is handed the ticket. Shared by all calls, so safe for use by
- * several threads.
+ * The fast path of a policy: admits a first attempt and records its success. Woven code calls it directly, without a
+ * {@link Run}, so it allocates nothing. Every other outcome goes to the policy's {@link Layer}, which receives the
+ * ticket. Must be thread-safe.
  *
  * @apiNote SPI, for authors of extensions.
  */
 public interface Admission {
-    /** The ticket of a call that has not come to this policy. */
+    /** The ticket of a call that has not reached this policy. */
     long NOT_ENTERED = Long.MIN_VALUE;
 
-    /** The ticket of a call that owes this policy nothing when it succeeds: {@link #leave} is not called. */
+    /** The ticket of a call that needs no action on success: {@link #leave} is not called. */
     long QUIET = 0;
 
     /** The ticket of a call that has left. */
     long LEFT = Long.MIN_VALUE + 1;
 
-    /** Lets every call in and wants to know of none. */
+    /** Admits every call and observes none. */
     Admission NONE = new Admission() {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
@@ -33,7 +32,7 @@ public interface Admission {
         }
     };
 
-    /** Lets every call in, and has the layer look at every result. */
+    /** Admits every call, and passes every result to the layer. */
     Admission ASK_LAYER = new Admission() {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
@@ -46,7 +45,7 @@ public interface Admission {
         }
     };
 
-    /** Sends every call round by the layers. */
+    /** Sends every call through the layers. */
     Admission DETOUR = new Admission() {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
@@ -60,21 +59,21 @@ public interface Admission {
     };
 
     /**
-     * Lets the first attempt of a call in.
+     * Admits the first attempt of a call.
      *
      * @param self the object; null in a static method
      * @param key the argument whose parameter is marked as the key; null if none is
      * @return a ticket, which is neither {@link #NOT_ENTERED} nor {@link #LEFT}
-     * @throws Throwable to reject the call: the outcome for the policies outside. {@link Detour} to have the layer
-     *     decide, by {@link Layer#before}
+     * @throws Throwable to reject the call, which the enclosing policies see as its outcome; or {@link Detour}, to let
+     *     {@link Layer#before} decide
      */
     long enter(@Nullable Object self, @Nullable Object key) throws Throwable;
 
     /**
-     * The first attempt has returned. Not called for {@link #QUIET}, nor where it threw, or a policy further in
-     * wants its layer asked.
+     * Records that the first attempt has returned. Not called for {@link #QUIET}, if the attempt threw, or if an inner
+     * policy needs its layer.
      *
-     * @return false to have the {@link Layer} decide instead, with the same ticket; nothing is to have changed then
+     * @return false to let the {@link Layer} decide instead, with the same ticket; the method must then change nothing
      */
     boolean leave(long ticket, @Nullable Object self, @Nullable Object key);
 

@@ -3,17 +3,16 @@ package dev.reknit.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a guarded call runs for each of its attempts.
+ * The code that a guarded call runs for each attempt.
  *
  * @apiNote SPI, for authors of extensions.
  */
 @FunctionalInterface
 public interface Attempt {
     /**
-     * Makes one attempt. It is called again for another, where a policy asks for that on another thread, and while one is
-     * going on.
+     * Runs one attempt. Policies may call it again, on another thread, and concurrently.
      *
-     * @throws Throwable how the attempt fails; it reaches policies and caller as the same object
+     * @throws Throwable the attempt's failure, which reaches the policies and the caller unwrapped
      */
     @Nullable
     Object make() throws Throwable;

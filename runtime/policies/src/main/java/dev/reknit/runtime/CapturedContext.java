@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call takes along to other threads: its environment, its deadline, what {@linkplain
- * dev.reknit.runtime.context.ContextCarrier carriers} carry, and the context class loader. Immutable.
+ * The context that a call propagates to other threads: its environment, its deadline, the values of
+ * {@linkplain dev.reknit.runtime.context.ContextCarrier carriers}, and the context class loader. Immutable.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -25,9 +25,9 @@ public final class CapturedContext {
     }
 
     /**
-     * What the current thread has, and an environment.
+     * Captures the context of the current thread, with the given environment.
      *
-     * @param owner the class whose call it is
+     * @param owner the guarded class
      */
     public static CapturedContext of(Environment environment, Class<?> owner) {
         return new CapturedContext(environment, Contexts.capture(owner));
@@ -46,7 +46,7 @@ public final class CapturedContext {
         Object run() throws Throwable;
     }
 
-    /** Runs a task with all of it on the current thread, which has back afterwards what it had. */
+    /** Runs a task with this context on the current thread, and restores the previous context afterwards. */
     public @Nullable Object run(Task task) throws Throwable {
         Thread current = Thread.currentThread();
         ClassLoader before = current.getContextClassLoader();

@@ -7,16 +7,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time by which the call that a thread is within is to end: the earliest of those that {@code @Timeout} and
- * {@code @Retry(maxDuration)} of all calls around set.
+ * The time by which the current call must finish: the earliest limit that {@code @Timeout} and
+ * {@code @Retry(maxDuration)} set for it and its enclosing calls.
  *
  * <pre>{@code
  * Duration left = Deadline.remaining().orElse(Duration.ofSeconds(10));
  * HttpRequest request = HttpRequest.newBuilder(uri).timeout(left).build();
  * }</pre>
  *
- * <p>A deadline is that of a thread. It goes along to the threads on which the runtime makes attempts, and not to those that an
- * application starts; {@link #current} and {@link #bind} take it there. Immutable.
+ * <p>A deadline belongs to a thread. It propagates to the threads on which Reknit runs attempts. To pass it to your own
+ * threads, use {@link #current} and {@link #bind}. Immutable.
  */
 public final class Deadline {
     /** No deadline. */
@@ -38,8 +38,8 @@ public final class Deadline {
     }
 
     /**
-     * The time left to the calls that this thread is within, not negative; empty if none of them has a deadline. When
-     * it is zero the call is over its time, and its result is most likely dropped.
+     * Returns the time left until this thread's deadline, never negative; empty if there is none. At zero, the call has
+     * timed out and its result will probably be discarded.
      */
     public static Optional<Duration> remaining() {
         long left = remainingNanos(Environment.current());
@@ -47,9 +47,9 @@ public final class Deadline {
     }
 
     /**
-     * As {@link #remaining}, without an object.
+     * Returns the time left like {@link #remaining}, without allocating.
      *
-     * @param environment whose clock is asked
+     * @param environment supplies the clock
      * @return nanoseconds, 0 or more; {@link Watch#NEVER} if there is no deadline
      */
     public static long remainingNanos(Environment environment) {
@@ -58,7 +58,7 @@ public final class Deadline {
         return bound == null ? watched : Math.min(watched, bound.leftNanos());
     }
 
-    /** The deadline of this thread, to be bound to another; one that is no deadline if there is none. */
+    /** Returns this thread's deadline, which may be unlimited, for binding to another thread. */
     public static Deadline current() {
         Environment environment = Environment.current();
         if (remainingNanos(environment) == Watch.NEVER) {
@@ -100,10 +100,7 @@ public final class Deadline {
                 : Math.max(0, atNanos - environment.clock().nanoTime());
     }
 
-    /**
-     * Makes this a deadline of the current thread, beside those it has, until the result is closed, on the same
-     * thread.
-     */
+    /** Adds this deadline to the current thread until the result is closed, on the same thread. */
     public Environment.Binding bind() {
         Deadline before = BOUND.get();
         if (environment == null || (before != null && before.leftNanos() <= leftNanos())) {

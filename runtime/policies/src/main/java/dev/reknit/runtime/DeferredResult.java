@@ -6,9 +6,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type of results that do their work after the method has returned, such as the publishers of a reactive library. Without this, only
- * the call that gives the result is guarded, and not its work. A service for {@link java.util.ServiceLoader}, named in {@code
- * META-INF/services/dev.reknit.runtime.DeferredResult}; weaver and runtime both find it there.
+ * Adapts a result type that does its work after the method has returned, such as a reactive publisher. Without an
+ * adapter, only the method call is guarded. Register it in {@code META-INF/services/dev.reknit.runtime.DeferredResult},
+ * where both the weaver and the runtime find it.
  *
  * <pre>{@code
  * public final class Monos implements DeferredResult<Mono<?>> {
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * @param <T> the type, which methods declare as their result; one that has type parameters
+ * @param <T> the generic type that methods declare as their result
  * @apiNote SPI, for authors of extensions.
  */
 public interface DeferredResult<T> {
@@ -30,17 +30,17 @@ public interface DeferredResult<T> {
     Class<?> type();
 
     /**
-     * Whether the stage of an attempt has all that the work gives. If not, {@code @Fallback(lastKnownGood = true)} is refused: it would keep a
-     * part for the whole.
+     * Returns whether an attempt produces a single value. If not, {@code @Fallback(lastKnownGood = true)} is rejected,
+     * because it would cache only the first.
      */
     default boolean givesOneValue() {
         return true;
     }
 
     /**
-     * Makes the result that the caller of a guarded method gets.
+     * Creates the result for the caller of a guarded method.
      *
-     * @param call makes the guarded call, each time that the work is asked for
+     * @param call executes the guarded call each time the work is requested
      */
     T defer(Call<T> call);
 
@@ -52,18 +52,19 @@ public interface DeferredResult<T> {
     @FunctionalInterface
     interface Call<T> {
         /**
-         * Makes the call once: with as many attempts as its policies want, each of which runs the method and then the work of its result.
+         * Executes the call with its policies. Each attempt runs the method and then the work of its result.
          *
-         * @param work begins the work of a result; the stage says how it ended. Work that gives several values hands them on by itself
-         * @return the value of the last stage, or the failure; cancelling it calls the attempt off
+         * @param work starts the work of a result, and returns its outcome. Work that emits several values forwards
+         *     them itself
+         * @return the value of the last stage, or the failure; cancelling it cancels the attempt
          */
         CompletableFuture<@Nullable Object> make(Function<? super T, ? extends CompletionStage<?>> work);
 
         /**
-         * The same for work that goes on after its first value. Permits and locks are kept until it has ended.
+         * Executes a call whose work continues after its first value. Permits and locks are held until it finishes.
          *
-         * @param rest for the value of a stage, what completes when its work has ended; null if nothing goes on. It is cancelled if a policy
-         *     rejects the value
+         * @param rest maps the first value to a stage that completes when the work has finished, or to null if it
+         *     already has. That stage is cancelled if a policy rejects the value
          */
         default CompletableFuture<@Nullable Object> make(
                 Function<? super T, ? extends CompletionStage<?>> work,

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * On the interface of a bean, a getter or an operation: the words that a console shows beside it.
+ * The description that a JMX console shows for an MXBean interface, attribute or operation.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -15,6 +15,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
 public @interface Description {
-    /** The words. */
+    /** The description. */
     String value();
 }

@@ -5,8 +5,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt on a thread of its own, complete when that has ended. It has what is {@link CapturedContext} from its
- * caller.
+ * An attempt that runs on a worker thread with its caller's {@link CapturedContext}, and completes when it finishes.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -28,7 +27,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         this.body = body;
     }
 
-    /** Begins it as soon as there is a thread for it. */
+    /** Starts the attempt as soon as a thread is available. */
     public void start() {
         environment.strayAttempts().incrementAndGet();
         boolean ignored = DetachedThreads.POOL.execute(this);
@@ -44,7 +43,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         run();
     }
 
-    /** Begins it if there is a thread for it now; else it fails. */
+    /** Starts the attempt if a thread is available now; otherwise fails it. */
     public void startNow() {
         environment.strayAttempts().incrementAndGet();
         if (!DetachedThreads.POOL.offer(this)) {
@@ -83,7 +82,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         }
     }
 
-    /** Interrupts the attempt; does not begin one that has not begun; without effect once it has ended. */
+    /** Interrupts the attempt, or prevents it from starting. Has no effect once it has finished. */
     public synchronized void interrupt() {
         stopped = true;
         if (thread != null) {
@@ -91,7 +90,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         }
     }
 
-    /** Does not begin the attempt if it has not begun; else leaves it alone. */
+    /** Prevents the attempt from starting, but leaves a running one alone. */
     public synchronized void forget() {
         stopped = true;
     }

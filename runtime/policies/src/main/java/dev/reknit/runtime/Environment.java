@@ -99,7 +99,8 @@ public final class Environment {
      * Creates an environment without listeners.
      *
      * @param random where jitter comes from; null for each thread's own generator
-     * @param brokenListeners is told of each listener to events, meters or plans that throws, and what; must not throw itself
+     * @param brokenListeners receives each event, meter or plan listener that throws, with its exception; must not
+     *     throw
      */
     public Environment(
             Clock clock,
@@ -129,14 +130,14 @@ public final class Environment {
         SYSTEM.add(new JfrListener());
     }
 
-    /** The environment of the program: the machine's time, and the application's log. */
+    /** Returns the application's environment, with the system clock and the application log. */
     public static Environment system() {
         return SYSTEM;
     }
 
     /**
-     * The environment of this thread: the one bound to it or, as long as that is bound anywhere, to the
-     * thread that created it; else the system's, or the one that {@linkplain #standIn stands in} for it.
+     * Returns the environment bound to this thread. A thread inherits the environment of its creator while that is
+     * still bound anywhere. The default is the system environment, or its {@linkplain #standIn replacement}.
      */
     public static Environment current() {
         if (BOUND.get() == 0) {
@@ -151,7 +152,7 @@ public final class Environment {
         return standIn == null ? SYSTEM : standIn;
     }
 
-    /** Runs a task with this environment bound to the thread, and puts back what was bound before. */
+    /** Runs a task with this environment bound to the thread, and restores the previous binding. */
     public <T extends @Nullable Object> T call(Callable<T> task) throws Exception {
         try (Binding ignored = bind()) {
             return task.call();
@@ -193,7 +194,7 @@ public final class Environment {
         };
     }
 
-    /** Undoes {@link #bind()}, and the like. */
+    /** Undoes {@link #bind()} or a similar registration when it is closed. */
     public interface Binding extends AutoCloseable {
         @Override
         void close();
@@ -245,14 +246,14 @@ public final class Environment {
         return made;
     }
 
-    /** Where jitter comes from. */
+    /** Returns the source of jitter. */
     public RandomGenerator random() {
         return random == null ? ThreadLocalRandom.current() : random;
     }
 
     /**
-     * All that there is here, at about one moment. To read it costs calls nothing; pools ask the program for their instances,
-     * as each call does.
+     * Returns a snapshot of all policies, pools and stores. It does not slow down calls, but reads the instance source
+     * of each pool.
      */
     public ProgramView view() {
         List<Record> others = new ArrayList<>();
@@ -262,7 +263,7 @@ public final class Environment {
         return ProgramView.of(states.methods().stream().map(MethodStatus::view).toList(), others);
     }
 
-    /** What policies keep from call to call. */
+    /** Returns the state that policies keep between calls. */
     public States states() {
         return states;
     }
@@ -348,7 +349,7 @@ public final class Environment {
         return type.cast(parts.get(type));
     }
 
-    /** What is counted and measured. */
+    /** Returns the meters. */
     public Metrics metrics() {
         return metrics;
     }
@@ -364,7 +365,7 @@ public final class Environment {
         return followed;
     }
 
-    /** Has calls traced until the result is closed. Of several the latest counts, so that no span is there twice. */
+    /** Traces calls until the result is closed. Only the latest registration is used, so spans are not duplicated. */
     public synchronized Binding trace(Tracing to, Tracing.Spans spans) {
         CallTrace.Subscription added = new CallTrace.Subscription(to, spans);
         tracings.add(added);
@@ -443,10 +444,9 @@ public final class Environment {
     }
 
     /**
-     * What is configured here: for each environment what the program's files, properties and variables say, and what is
-     * set here. A change makes new plans for the methods that it concerns. Calls that are going on keep the plan they
-     * began with. Where a plan cannot be made, which is told as an event, the method keeps the one it has. Only the
-     * system's environment watches the file.
+     * Returns the configuration: the application's files, properties and variables, and the values set on this
+     * environment. A change rebuilds the plans of the affected methods; running calls keep their plan. An invalid
+     * change is reported as an event, and the method keeps its plan. Only the system environment watches the file.
      */
     public Configuration configuration() {
         return configuration;
@@ -481,7 +481,10 @@ public final class Environment {
         replan();
     }
 
-    /** Has objects that annotations name by their classes looked for there first, in all environments of the program. */
+    /**
+     * Registers a source for the objects that annotations name by class. All environments consult it before they create
+     * one.
+     */
     public static void instancesFrom(InstanceSource source) {
         instances = source;
     }
@@ -499,7 +502,7 @@ public final class Environment {
         return faults;
     }
 
-    /** Adds a listener; it is told of events from now on, after those added before. */
+    /** Adds a listener. Listeners receive events in the order in which they were added. */
     public synchronized void add(Listener listener) {
         List<Listener> more = new ArrayList<>(listeners);
         more.add(listener);
@@ -522,7 +525,7 @@ public final class Environment {
         tell(fewer);
     }
 
-    /** Whether any listener has a use for events of a type; to be asked before one is created. */
+    /** Returns whether any listener wants events of a type. Check it before creating an event. */
     public boolean wants(Class<? extends Event> type) {
         for (Listener each : listeners) {
             if (wants(each, type)) {
@@ -541,15 +544,15 @@ public final class Environment {
         }
     }
 
-    /** Tells the listeners. What one throws does not reach the caller, nor keep the others from being told. */
+    /** Notifies the listeners. A listener's exception affects neither the caller nor the other listeners. */
     public void publish(Event event) {
         publish(event, null, null);
     }
 
     /**
-     * Tells the listeners. As {@link #publish(Event)}.
+     * Notifies the listeners, like {@link #publish(Event)}.
      *
-     * @param failure what the attempt in which it happened fails with, which tells the call; null if it does not fail
+     * @param failure the exception of the current attempt, which identifies the call; null if it does not fail
      */
     public void publish(Event event, @Nullable Throwable failure) {
         publish(event, failure, null);

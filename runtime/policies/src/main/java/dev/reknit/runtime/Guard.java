@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policies of annotations, for lambdas: nothing is woven.
+ * Applies policies to lambdas, without weaving.
  *
  * <pre>{@code
  * private static final Guard PRICES = Guard.of("prices",
@@ -30,11 +30,10 @@ import org.jspecify.annotations.Nullable;
  * CompletionStage<Price> later = PRICES.stage(() -> client.fetchAsync(article));
  * }</pre>
  *
- * <p>A guard does as a woven static method of the class that made it would: order, defaults and events are the same. So what
- * its policies keep, such as a breaker, is one for each class and name, however many guards there are of that name;
- * guards that are to have their own have names of their own.
+ * <p>A guard behaves like a woven static method of the class that created it, with the same order, defaults and events.
+ * Guards with the same class and name share their state, such as a breaker; use different names to separate them.
  *
- * <p>A call that succeeds at once allocates nothing but its lambda. Immutable, safe for use by several threads.
+ * <p>A call that succeeds at once allocates nothing but its lambda. Immutable and thread-safe.
  */
 public final class Guard {
     private final Gate calls;
@@ -48,35 +47,35 @@ public final class Guard {
     }
 
     /**
-     * What a guard calls.
+     * Guarded code that returns a result.
      *
      * @param <T> the result
      * @param <X> the checked exceptions
      */
     @FunctionalInterface
     public interface Body<T extends @Nullable Object, X extends Exception> extends Attempt {
-        /** Makes one attempt; called again for another. */
+        /** Runs one attempt. */
         @Override
         T make() throws X;
     }
 
     /**
-     * What a guard runs.
+     * Guarded code without a result.
      *
      * @param <X> the checked exceptions
      */
     @FunctionalInterface
     public interface Action<X extends Exception> {
-        /** Makes one attempt; called again for another. */
+        /** Runs one attempt. */
         void make() throws X;
     }
 
-    /** A policy with the defaults of its annotation, for {@link #of}. */
+    /** Returns a policy with the defaults of its annotation, for {@link #of}. */
     public static <A extends Annotation> PolicySettings<A> policy(Class<A> annotation) {
         return PolicySettings.of(annotation);
     }
 
-    /** A policy as an annotation says that stands somewhere, for {@link #of}. */
+    /** Returns a policy with the values of an existing annotation, for {@link #of}. */
     public static <A extends Annotation> PolicySettings<A> policy(A annotation) {
         return PolicySettings.of(annotation);
     }
@@ -99,23 +98,23 @@ public final class Guard {
     }
 
     /**
-     * A guard of the calling class.
+     * Creates a guard that belongs to the calling class.
      *
-     * @param name tells it from others of the class; in messages, events and configuration it is the name of a method
-     * @param policies in any order; they take the one that annotations have
-     * @throws IllegalArgumentException if a policy is unknown or is given twice, or a value is not allowed; the message says
-     *     which
+     * @param name identifies the guard in messages, events and configuration, like a method name
+     * @param policies in any order; they nest in the standard order
+     * @throws IllegalArgumentException if a policy is unknown or is given twice, or a value is not allowed; the message
+     *     says which
      */
     public static Guard of(String name, PolicySettings<?>... policies) {
         return of(caller(), name, policies);
     }
 
-    /** A guard of a class. As {@link #of(String, PolicySettings...)}. */
+    /** Creates a guard that belongs to the given class; see {@link #of(String, PolicySettings...)}. */
     public static Guard of(Class<?> owner, String name, PolicySettings<?>... policies) {
         return of(new Site(owner, name), List.of(policies), false);
     }
 
-    /** A guard of the calling class with its policies in the order given, outermost first. As {@link #of}. */
+    /** Creates a guard like {@link #of}, with its policies in the given order, outermost first. */
     public static Guard inOrder(String name, PolicySettings<?>... outermostFirst) {
         return of(new Site(caller(), name), List.of(outermostFirst), true);
     }
@@ -166,19 +165,19 @@ public final class Guard {
     }
 
     /**
-     * Calls something.
+     * Calls the body with this guard's policies.
      *
-     * @throws X what the last attempt threw, as the same object
+     * @throws X the exception of the last attempt, unwrapped
      */
     public <T extends @Nullable Object, X extends Exception> T call(Body<T, X> body) throws X {
         return call(null, body);
     }
 
     /**
-     * Calls something for a key, which policies that tell calls apart go by.
+     * Calls the body with a key, for policies with {@code scope = KEY}.
      *
      * @param key null for none
-     * @throws X what the last attempt threw, as the same object
+     * @throws X the exception of the last attempt, unwrapped
      */
     @SuppressWarnings({"unchecked", "NullAway"}) // what the body or an answer in its place gave
     public <T extends @Nullable Object, X extends Exception> T call(@Nullable Object key, Body<T, X> body) throws X {
@@ -192,9 +191,9 @@ public final class Guard {
     }
 
     /**
-     * Runs something.
+     * Runs the action with this guard's policies.
      *
-     * @throws X what the last attempt threw, as the same object
+     * @throws X the exception of the last attempt, unwrapped
      */
     @SuppressWarnings("NullAway") // the checker does not know type arguments that may be null
     public <X extends Exception> void run(Action<X> action) throws X {
@@ -205,7 +204,10 @@ public final class Guard {
         call(null, body);
     }
 
-    /** Calls something that gives a stage, which is guarded until it completes. What the call throws, it fails with. */
+    /**
+     * Calls an asynchronous body, and guards it until its stage completes. An exception of the body fails the returned
+     * stage.
+     */
     public <T extends @Nullable Object> CompletionStage<T> stage(Body<? extends CompletionStage<T>, ?> body) {
         return stage(null, body);
     }
@@ -222,7 +224,7 @@ public final class Guard {
         }
     }
 
-    /** The same task, guarded. */
+    /** Wraps a task in this guard. */
     public <T extends @Nullable Object> Callable<T> around(Callable<T> task) {
         Body<T, Exception> body = task::call;
         return () -> call(null, body);

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a plan is made for: a {@linkplain GuardedMethod woven method}, or {@linkplain GuardedLambda what a Guard is
- * given to call}. Annotations name methods of the application; this finds what they mean. Immutable.
+ * The target of a plan: a {@linkplain GuardedMethod woven method}, or {@linkplain GuardedLambda the lambda of a Guard}.
+ * It resolves the method names in annotations. Immutable.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -26,13 +26,13 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
      */
     Target configuredAs(@Nullable Class<?> type);
 
-    /** What messages call an attempt of it. */
+    /** Returns the name that messages use for an attempt. */
     String name();
 
-    /** Where it is, for events; its member tells state from that of others of the class. */
+    /** Returns the location for events. Its member also identifies the policy state within the class. */
     Site site();
 
-    /** Whether its result is a stage or a future that it is guarded until the completion of. */
+    /** Returns whether the result is a stage or future that is guarded until it completes. */
     boolean asynchronous();
 
     /** Returns the boxed type of its result, or of the value of an asynchronous result; {@code Object} if unknown. */
@@ -43,7 +43,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     /** The index of the argument that is the key; -1 if none is. */
     int keyParameter();
 
-    /** Those of its arguments by which the results of calls are told apart. */
+    /** Returns the arguments that identify the result of a call. */
     default @Nullable Object[] inputs(@Nullable Object[] arguments) {
         return arguments;
     }
@@ -53,12 +53,12 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return true;
     }
 
-    /** The same for code that cannot put off its calls. */
+    /** Returns a variant for callers that cannot defer the call. */
     default Guarded atOnce() {
         return this;
     }
 
-    /** What makes its calls if its result does the work later; null where that is done when it returns. */
+    /** Returns the adapter for a result that does its work later; null for other results. */
     default @Nullable DeferredResult<?> deferred() {
         return null;
     }
@@ -68,10 +68,10 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return false;
     }
 
-    /** The annotation that holds for it; null if there is none. */
+    /** Returns the effective annotation of a type; null if there is none. */
     <A extends Annotation> @Nullable A annotation(Class<A> type);
 
-    /** Whether the annotation of a type is for it alone, and not for all methods of a class. */
+    /** Returns whether the annotation is declared on the method rather than on its class. */
     default boolean isOfMethod(Class<? extends Annotation> type) {
         return true;
     }
@@ -86,7 +86,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
         return false;
     }
 
-    /** The class whose state its policies have when it is called on objects of a class; null for no object. */
+    /** Returns the class that owns the policy state for a receiver class, which is null for a static call. */
     Class<?> bean(@Nullable Class<?> type);
 
     /** The names of the policies that are left to overrides of it, when it is called on objects of a class. */
@@ -95,7 +95,7 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     /**
      * The order of its policies, outermost first.
      *
-     * @param standard their names in the order that holds for most
+     * @param standard their names in the default order
      * @return the same names
      */
     default List<String> order(List<String> standard) {
@@ -124,40 +124,40 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     Invoker body();
 
     /**
-     * A test of results.
+     * Resolves a predicate on results.
      *
-     * @param attribute where the name stands, such as {@code Retry.on}; for the message
+     * @param attribute the attribute that names it, such as {@code Retry.on}; for the message
      * @throws IllegalArgumentException if nothing of that name takes a result and returns {@code boolean}
      */
     ResultTest resultTest(String attribute, String name);
 
     /**
-     * Something that can stand in for this: same arguments, a result of the same type.
+     * Resolves an alternate with the same parameters and result type.
      *
-     * @param attribute where the name stands, such as {@code Redundant.alternates}; for the message
-     * @throws IllegalArgumentException if there is no such thing, or it is this itself
+     * @param attribute the attribute that names it, such as {@code Redundant.alternates}; for the message
+     * @throws IllegalArgumentException if there is none, or it is the guarded method itself
      */
     Invoker alternate(String attribute, String name);
 
     /**
-     * What can answer in the place of this when it failed, the most specific first.
+     * Resolves the fallbacks of a name, the most specific first.
      *
-     * @param attribute where the name stands, such as {@code Fallback.fallbackMethod}; for the message
-     * @throws IllegalArgumentException if nothing of that name can
+     * @param attribute the attribute that names it, such as {@code Fallback.fallbackMethod}; for the message
+     * @throws IllegalArgumentException if none has a matching signature
      */
     List<Answer> answers(String attribute, String name);
 
-    /** A question asked of a result. */
+    /** A predicate on a result. */
     @FunctionalInterface
     interface ResultTest {
-        /** Asks it; what the method throws is thrown as the same object. */
+        /** Tests a result. Exceptions of the predicate are thrown unwrapped. */
         boolean test(@Nullable Object self, @Nullable Object result) throws Throwable;
     }
 
     /**
-     * What answers for failures.
+     * A fallback for one type of failure.
      *
-     * @param failure what it answers for, with subclasses
+     * @param failure the exception type that it handles, including subclasses
      * @param body takes the arguments of the call, followed by the failure
      */
     record Answer(Class<? extends Throwable> failure, Invoker body) {

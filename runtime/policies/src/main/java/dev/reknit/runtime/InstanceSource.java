@@ -3,8 +3,8 @@ package dev.reknit.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows objects of classes that annotations name, such as the handler of a fallback: a framework that has them as beans. See
- * {@link Environment#instancesFrom}.
+ * Supplies instances of classes that annotations name, such as the handler of a fallback, typically from a container.
+ * See {@link Environment#instancesFrom}.
  *
  * @apiNote SPI, for authors of extensions.
  */

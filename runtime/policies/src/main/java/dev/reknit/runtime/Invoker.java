@@ -8,8 +8,7 @@ import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a method of an application's class, whatever its visibility. What the method throws is
- * thrown as the same object.
+ * Calls a method of an application's class, whatever its visibility. Its exceptions are thrown unwrapped.
  *
  * @apiNote SPI, for authors of extensions.
  */

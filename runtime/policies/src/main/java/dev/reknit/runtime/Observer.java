@@ -1,14 +1,14 @@
 package dev.reknit.runtime;
 
 /**
- * Looks on at the program from outside: a management interface, an exporter of numbers. Found by {@link
- * java.util.ServiceLoader} and begun on a thread of its own, half a second after the first plan was made, so that the
- * start of the program does not wait for it. What it throws is reported and otherwise ignored.
+ * A management interface or metrics exporter, found by {@link java.util.ServiceLoader}. It starts on its own thread
+ * half a second after the first plan is built, so it does not delay startup. Its exceptions are logged and otherwise
+ * ignored.
  *
  * @apiNote SPI, for authors of extensions.
  */
 @FunctionalInterface
 public interface Observer {
-    /** Begins to look on; called once. May go on for as long as the program runs, and does not keep it from ending. */
+    /** Starts observing; called once. It may run indefinitely, and does not prevent the JVM from exiting. */
     void observe(Environment system);
 }

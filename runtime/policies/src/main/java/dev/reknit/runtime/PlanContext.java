@@ -4,25 +4,24 @@ import dev.reknit.runtime.metrics.MeterSet;
 import java.util.function.Supplier;
 
 /**
- * What a policy is made for: a method, as called on objects of one class, in one environment. Policies are made anew
- * when the configuration changes; what must outlive that is {@linkplain #state kept here}.
+ * The context of a policy: a method, a receiver class and an environment. Policies are recreated when the configuration
+ * changes, so keep lasting {@linkplain #state state here}.
  *
- * @param method the guarded method, or the like
- * @param bean the class of the objects it is called on, classes made by containers left out; the method's own
- *     class if it is static
+ * @param method the guarded method or lambda
+ * @param bean the receiver's class, ignoring generated subclasses; the declaring class of a static method
  * @apiNote SPI, for authors of extensions.
  */
 public record PlanContext(Guarded method, Class<?> bean, Environment environment) {
     /**
-     * The state of a policy of this method on this class: made when it is first asked for, the same ever after.
+     * Returns the state of this method and class, creating it on first use.
      *
-     * @param type of the state, which tells it from other state of the same method
+     * @param type identifies the state among others of the method
      */
     public <S> S state(Class<S> type, Supplier<S> make) {
         return environment.states().of(bean, method.site().member(), type, make);
     }
 
-    /** State that all methods share that are called on objects of the class. As {@link #state}. */
+    /** Returns state shared by all methods of the class; see {@link #state}. */
     public <S> S ofClass(Class<S> type, Supplier<S> make) {
         return environment.states().of(bean, "*", type, make);
     }
@@ -41,7 +40,7 @@ public record PlanContext(Guarded method, Class<?> bean, Environment environment
         return environment.states().method(bean, method, environment);
     }
 
-    /** State that all methods share that name it. As {@link #state}. */
+    /** Returns state shared by all methods that use the name; see {@link #state}. */
     public <S> S named(String name, Class<S> type, Supplier<S> make) {
         return environment.states().named(name, type, make);
     }

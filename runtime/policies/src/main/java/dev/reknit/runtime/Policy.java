@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One policy of a method: what it does is decided by the {@link Layer} that it lays around each call. A policy is built
- * once per plan and shared by all calls, so it must be safe for use by several threads.
+ * One policy of a method, which wraps calls in a {@link Layer}. It is built once per plan and shared by all calls, so
+ * it must be thread-safe.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -15,18 +15,18 @@ public interface Policy {
     String name();
 
     /**
-     * What a call passes on its way in and out while all is well; null if a first attempt that succeeds goes by
-     * this policy without its knowing. A call of which all policies say so costs no more than a {@code try} block.
+     * Returns the fast path; null if the policy need not see a first attempt that succeeds. If all policies return
+     * null, a call costs no more than a {@code try} block.
      */
     default @Nullable Admission admission() {
         return null;
     }
 
     /**
-     * Lays this policy around one call.
+     * Creates the layer for one call.
      *
-     * @param ticket what its admission gave; {@link Admission#NOT_ENTERED} if the call has not come to it, {@link
-     *     Admission#LEFT} if it has left it, {@link Admission#QUIET} if it has no admission
+     * @param ticket the result of its admission; {@link Admission#NOT_ENTERED} if the call has not reached it,
+     *     {@link Admission#LEFT} if it has left it, {@link Admission#QUIET} if it has no admission
      */
     Layer around(Run run, long ticket);
 
@@ -40,6 +40,6 @@ public interface Policy {
         return List.of();
     }
 
-    /** The plan that this policy is part of takes effect. Until then no state is to be changed. */
+    /** Called when the policy's plan takes effect. Shared state must not be changed before. */
     default void activate() {}
 }

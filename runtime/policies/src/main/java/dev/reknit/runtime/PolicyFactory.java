@@ -3,8 +3,7 @@ package dev.reknit.runtime;
 import java.lang.annotation.Annotation;
 
 /**
- * Makes the policy that an annotation asks for. Found by {@link java.util.ServiceLoader}, so that an
- * extension may bring policies of its own.
+ * Creates the policy for an annotation. Found by {@link java.util.ServiceLoader}, so extensions can add policies.
  *
  * @param <A> the annotation
  * @apiNote SPI, for authors of extensions.
@@ -13,14 +12,14 @@ public interface PolicyFactory<A extends Annotation> {
     /** The annotation that this factory serves. */
     Class<A> annotation();
 
-    /** Where the policy stands among others. */
+    /** Returns the policy's position in the nesting order. */
     Position position();
 
     /**
-     * Makes the policy.
+     * Creates the policy.
      *
-     * @throws IllegalArgumentException if an attribute's value is not allowed; the message names the
-     *     attribute, the value found and the values allowed
+     * @throws IllegalArgumentException if an attribute's value is not allowed; the message names the attribute, the
+     *     value found and the values allowed
      */
     Policy create(A annotation, PlanContext context);
 }

@@ -52,11 +52,11 @@ public final class PolicySettings<A extends Annotation> {
         return new PolicySettings<>((Class<A>) written.annotationType(), values, Map.of());
     }
 
-    /** Answers in the place of a call that failed. */
+    /** A fallback for a failed call. */
     @FunctionalInterface
     public interface Answer {
         /**
-         * Gives the answer; a stage for a guard's {@link Guard#stage}.
+         * Returns the fallback result; a stage for a guard's {@link Guard#stage}.
          *
          * @throws Exception any failure; it reaches the caller
          */
@@ -64,42 +64,42 @@ public final class PolicySettings<A extends Annotation> {
         Object to(Throwable failure) throws Exception;
     }
 
-    /** Sets a whole number. */
+    /** Sets an {@code int} attribute. */
     public PolicySettings<A> with(ToIntFunction<? super A> attribute, int value) {
         return set(name(attribute::applyAsInt), value);
     }
 
-    /** Sets a long number. */
+    /** Sets a {@code long} attribute. */
     public PolicySettings<A> with(ToLongFunction<? super A> attribute, long value) {
         return set(name(attribute::applyAsLong), value);
     }
 
-    /** Sets a broken number. */
+    /** Sets a {@code double} attribute. */
     public PolicySettings<A> with(ToDoubleFunction<? super A> attribute, double value) {
         return set(name(attribute::applyAsDouble), value);
     }
 
-    /** Sets a yes or no. */
+    /** Sets a {@code boolean} attribute. */
     public PolicySettings<A> with(Predicate<? super A> attribute, boolean value) {
         return set(name(attribute::test), value);
     }
 
-    /** Sets a name. */
+    /** Sets a string attribute. */
     public PolicySettings<A> with(Function<? super A, String> attribute, String value) {
         return set(name(attribute::apply), value);
     }
 
-    /** Sets a choice. */
+    /** Sets an enum attribute. */
     public <E extends Enum<E>> PolicySettings<A> with(Function<? super A, E> attribute, E value) {
         return set(name(attribute::apply), value);
     }
 
-    /** Sets a class. */
+    /** Sets a class attribute. */
     public <T> PolicySettings<A> with(Function<? super A, Class<? extends T>> attribute, Class<? extends T> value) {
         return set(name(attribute::apply), value);
     }
 
-    /** Sets all elements, such as exceptions. */
+    /** Sets an array attribute, such as a list of exceptions. */
     @SafeVarargs
     public final <V> PolicySettings<A> with(Function<? super A, V[]> attribute, V... values) {
         String name = name(attribute::apply);
@@ -110,7 +110,7 @@ public final class PolicySettings<A extends Annotation> {
         return set(name, elements);
     }
 
-    /** Gives a test of results in the place of the name of a method, such as for {@code Retry::on}. */
+    /** Sets a predicate on results in place of a method name, such as for {@code Retry::on}. */
     public <R> PolicySettings<A> test(Function<? super A, String> attribute, Predicate<R> test) {
         String name = name(attribute::apply);
         return bind(name, Map.of(LAMBDA, test)).set(name, LAMBDA);
@@ -124,13 +124,13 @@ public final class PolicySettings<A extends Annotation> {
         return bind(name, Map.of(LAMBDA, typed)).set(name, LAMBDA);
     }
 
-    /** Gives what answers in the place of the name of a method, such as for {@code Fallback::fallbackMethod}. */
+    /** Sets a fallback in place of a method name, such as for {@code Fallback::fallbackMethod}. */
     public PolicySettings<A> answer(Function<? super A, String> attribute, Answer answer) {
         String name = name(attribute::apply);
         return bind(name, Map.of(LAMBDA, answer)).set(name, LAMBDA);
     }
 
-    /** Gives what is tried instead in the place of names of methods, such as for {@code Redundant::alternates}. */
+    /** Sets alternates in place of method names, such as for {@code Redundant::alternates}. */
     public PolicySettings<A> instead(Function<? super A, String[]> attribute, Callable<?>... alternates) {
         String name = name(attribute::apply);
         Map<String, Object> named = new LinkedHashMap<>();

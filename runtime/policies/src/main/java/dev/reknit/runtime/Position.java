@@ -7,28 +7,28 @@ package dev.reknit.runtime;
  * @apiNote SPI, for authors of extensions.
  */
 public enum Position {
-    /** Does nothing where another program leads. */
+    /** Skips the call unless this process is the leader. */
     LEADER,
-    /** Answers when all else failed. */
+    /** Supplies a result for a failed call. */
     FALLBACK,
-    /** Makes the call again. */
+    /** Retries the call. */
     RETRY,
-    /** Refuses calls that would most likely fail. */
+    /** Rejects calls that would most likely fail. */
     CIRCUIT_BREAKER,
-    /** Refuses calls that come too fast. */
+    /** Limits the rate of calls. */
     RATE_LIMIT,
     /** Ends attempts that take too long. */
     TIMEOUT,
-    /** Refuses calls that are too many at a time. */
+    /** Limits concurrency. */
     BULKHEAD,
-    /** Lets one at a time in, among several programs. */
+    /** Provides mutual exclusion across processes. */
     LOCK,
     /** Starts a second attempt beside one that is slow. */
     HEDGE,
     /** Tries instances or alternates. */
     REDUNDANT,
-    /** Puts files back that a failed attempt has changed. */
+    /** Rolls back the file changes of a failed attempt. */
     FILES,
-    /** Makes attempts fail on purpose. */
+    /** Injects faults in tests. */
     CHAOS
 }

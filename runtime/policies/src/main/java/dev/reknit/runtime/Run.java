@@ -15,9 +15,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that needs more than to be let in and out, as its {@link Layer}s see it: what was called, and its outcome so
- * far. {@link CallDriver} drives it for a caller that waits, {@link StageDriver} for a stage. Used by one thread at a
- * time.
+ * A call that has left the fast path, as its {@link Layer}s see it: the target, the arguments and the outcome so far.
+ * {@link CallDriver} drives blocking calls, and {@link StageDriver} asynchronous ones. Used by one thread at a time.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -148,17 +147,17 @@ public final class Run {
         return parameter < 0 ? null : arguments[parameter];
     }
 
-    /** Time, chance and listeners. */
+    /** Returns the environment, with the clock, randomness and listeners. */
     public Environment environment() {
         return environment;
     }
 
-    /** How many calls the durations of this one stand for, since not every call is timed; 0 if they are not measured. */
+    /** Returns the sampling weight of this call's durations; 0 if it is not timed. */
     public int timedFor() {
         return timedFor;
     }
 
-    /** What the call takes along to other threads; to be asked on the caller's. */
+    /** Captures the context for other threads. Call it on the caller's thread. */
     public CapturedContext carried() {
         return CapturedContext.of(environment, method.site().owner());
     }
@@ -186,9 +185,9 @@ public final class Run {
     }
 
     /**
-     * Has the arguments be as they were before the first attempt: streams that it has read are put back to where they were.
+     * Rewinds stream arguments to their positions before the first attempt.
      *
-     * @return null if another attempt finds what the first one found; otherwise why not
+     * @return null on success; otherwise the reason why they cannot be rewound
      */
     public @Nullable String rewind() {
         return inputs == null ? null : inputs.rewind();
@@ -199,12 +198,12 @@ public final class Run {
         return method.readsOnce();
     }
 
-    /** What the last attempt threw; null if it returned. */
+    /** Returns the exception of the last attempt; null if it returned. */
     public @Nullable Throwable failure() {
         return failure;
     }
 
-    /** What the last attempt returned; null also if it threw. */
+    /** Returns the result of the last attempt; null also if it threw. */
     public @Nullable Object value() {
         return value;
     }
@@ -325,7 +324,7 @@ public final class Run {
         }
     }
 
-    /** Has the attempts from now on call something else; null for the body again. */
+    /** Redirects further attempts to another target; null restores the body. */
     public void attempt(@Nullable Invoker target) {
         alternate = target;
     }
@@ -335,7 +334,7 @@ public final class Run {
         return environment.wants(type);
     }
 
-    /** Tells the listeners. */
+    /** Notifies the listeners. */
     public void publish(Event event) {
         environment.publish(event, null, this);
     }
@@ -394,12 +393,11 @@ public final class Run {
     }
 
     /**
-     * A layer has an outcome for the attempt, which goes on all the same. The layers inside it are not asked about
-     * the outcome but told that the attempt is {@linkplain Layer#abandoned() abandoned}. To be called before the
-     * outcome is given, once for an attempt.
+     * Abandons a running attempt for which a layer supplies the outcome. Inner layers receive {@link Layer#abandoned()}
+     * instead of that outcome. Call it once per attempt, before setting the outcome.
      *
      * @param by the layer
-     * @param going ends when the attempt does
+     * @param going completes when the attempt finishes
      */
     public void abandon(Layer by, CompletionStage<?> going) {
         if (inputs != null) {
@@ -409,7 +407,7 @@ public final class Run {
         layers.abandon(by, going);
     }
 
-    /** A fallback is asked for the answer; for the numbers. */
+    /** Records in the metrics that a fallback is used. */
     public void fallback() {
         fallback = true;
     }

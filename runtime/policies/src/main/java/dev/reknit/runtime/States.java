@@ -73,7 +73,7 @@ public final class States {
         return type.cast(states.computeIfAbsent(new Key(method, type), any -> make.get()));
     }
 
-    /** The state of a field of a class; made when it is first asked for, the same ever after. */
+    /** Returns the state of a field, creating it on first use. */
     public <S> S ofField(Site field, Class<S> type, Supplier<S> make) {
         return of(field.owner(), field.member(), type, make);
     }
@@ -116,12 +116,12 @@ public final class States {
         return type.cast(byName.computeIfAbsent(new Key(name, type), any -> make.get()));
     }
 
-    /** Puts something in the place of what had its name, such as a store that was opened anew. */
+    /** Replaces named state, such as that of a reopened store. */
     public <S> void replaceNamed(String name, Class<S> type, S state) {
         byName.put(new Key(name, type), state);
     }
 
-    /** Forgets something, unless another thing has its name by now. */
+    /** Removes named state, unless it has been replaced. */
     public <S> void removeNamed(String name, Class<S> type, S state) {
         byName.remove(new Key(name, type), state);
     }

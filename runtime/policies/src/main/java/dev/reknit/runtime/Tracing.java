@@ -4,29 +4,29 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the spans of guarded calls go: a library for traces, as {@link Environment#trace} takes it. A call has a span,
- * and in it one for each attempt. Spans are made after the fact, with the times at which they began, so that a call that
- * succeeds at once needs none. What is thrown here is reported, and does not reach the call.
+ * Adapts a tracing library, for {@link Environment#trace}. A call has one span, with a child for each attempt. Spans
+ * are created afterwards with their original start times, so a call that succeeds at once needs none. Exceptions of the
+ * adapter are logged, and do not affect the call.
  *
  * @apiNote SPI, for authors of extensions.
  */
 public interface Tracing {
     /** Which calls have spans. */
     enum Spans {
-        /** Those that did not succeed by their first attempt. */
+        /** Calls whose first attempt failed. */
         RETRIED,
-        /** Each. */
+        /** All calls. */
         ALL,
         /** None. */
         NONE
     }
 
-    /** What the current thread is working in; asked when a call begins. */
+    /** Returns the current trace context; called when a call begins. */
     Parent current();
 
-    /** What spans can be a part of. */
+    /** The parent of a span. */
     interface Parent {
-        /** Begins a span in it, on whichever thread. */
+        /** Starts a child span; may be called on any thread. */
         Span child(String name, Instant start);
     }
 

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * An attribute whose value is out of range. The rules that give it are pure functions of an
- * annotation, so that the weaver holds class files against the same ones.
+ * An attribute whose value is out of range. The rules that find it are pure functions of an annotation, so that the
+ * weaver applies the same rules.
  *
  * @param attribute its name
  * @param found the value found, with its unit where that matters
@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
  */
 public record Violation(String attribute, String found, String allowed) {
     /**
-     * Refuses an annotation with values out of range.
+     * Rejects an annotation with values out of range.
      *
      * @param annotation its simple name
-     * @param place where it stands, for the message; empty if the caller adds it
-     * @throws IllegalArgumentException if there is a violation; the message names all, one a line
+     * @param place its location, for the message; empty if the caller adds it
+     * @throws IllegalArgumentException if there is a violation; the message names all, one per line
      */
     public static void refuseAny(List<Violation> violations, String annotation, String place) {
         if (!violations.isEmpty()) {

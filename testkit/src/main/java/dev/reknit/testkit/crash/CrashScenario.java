@@ -3,20 +3,20 @@ package dev.reknit.testkit.crash;
 import dev.reknit.runtime.store.Folder;
 
 /**
- * What is to survive crashes: some work on files, and the check that is made after it was stopped at any point. A scenario is
- * made anew for each run, and keeps in fields what it has been promised, since that is what survives in those who were told.
- * The same run has to do the same operations on files each time, so only one thread at a time should cause them.
+ * A workload on files, with the check that must pass after a crash at any point. Each run creates a new scenario, which
+ * records the acknowledged writes in its fields. Its file operations must be deterministic, so only one thread at a
+ * time should issue them.
  */
 public interface CrashScenario {
     /**
-     * Works in a folder, and notes what is acknowledged. What it throws is ignored where a crash or a fault made it, {@link
-     * AssertionError} excepted.
+     * Runs the workload, and records acknowledged writes. Exceptions caused by a crash or fault are ignored, except
+     * {@link AssertionError}.
      */
     void work(Folder folder) throws Exception;
 
     /**
-     * Opens what a crash has left, and throws {@link AssertionError} where a promise is broken. It should work a
-     * little, too, since recovery may leave traps for those who come later. Is itself crashed, and called again.
+     * Recovers after a crash, and throws {@link AssertionError} if a guarantee is violated. It should also write, to
+     * expose latent damage. This method is itself crashed, and called again.
      */
     void recover(Folder folder) throws Exception;
 }

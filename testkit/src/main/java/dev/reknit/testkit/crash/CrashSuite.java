@@ -4,8 +4,8 @@ import dev.reknit.runtime.store.Folder;
 import java.util.function.Supplier;
 
 /**
- * Crashes a scenario at each of its operations on files, lets it recover, and crashes it at each operation of the recovery, too; then
- * has each operation fail, in each way. What survives a crash is tried in several ways.
+ * Crashes a scenario at each file operation of its workload and its recovery, then fails each operation with each
+ * {@link Fault}. Every crash is tried with several patterns of data loss.
  *
  * <pre>{@code
  * @Test
@@ -32,8 +32,8 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>Ways and settings can be given before {@link #run}; a suite is not changed by running. The method is that of Pillai et al.,
- * "All File Systems Are Not Created Equal" (OSDI 2014).
+ * <p>Configure the suite before {@link #run}, which does not modify it. The method is that of Pillai et al., "All File
+ * Systems Are Not Created Equal" (OSDI 2014).
  */
 public final class CrashSuite {
     private static final int SECTOR = 512;
@@ -54,39 +54,45 @@ public final class CrashSuite {
         this.scenarios = scenarios;
     }
 
-    /** A suite of six seeds. */
+    /** Creates a suite with six seeds. */
     public static CrashSuite of(Supplier<? extends CrashScenario> scenarios) {
         return new CrashSuite(scenarios);
     }
 
-    /** How many seeds are tried at each operation, from {@code first} on; any six in a row try six ways of losing. */
+    /** Sets the seeds tried at each operation. Any six consecutive seeds cover six patterns of data loss. */
     public CrashSuite seeds(long first, int count) {
         firstSeed = first;
         seeds = count;
         return this;
     }
 
-    /** How many bytes are written whole or not at all; 512 unless told. */
+    /** Sets the number of bytes that are written atomically; 512 by default. */
     public CrashSuite sector(int bytes) {
         sector = bytes;
         return this;
     }
 
-    /** Crashes recovery only for one in so many pairs of an operation of the work and one of recovery; where there are many. */
+    /**
+     * Samples the crashes during recovery: only one in this many pairs of a workload operation and a recovery operation
+     * is tried.
+     */
     public CrashSuite secondCrashes(int oneInSoMany) {
         oneIn = oneInSoMany;
         return this;
     }
 
-    /** With each seed, crashes and faults come only in one of so many operations of the work, and with the next seed in others. */
+    /**
+     * Samples the workload: each seed crashes and fails only one in this many operations, and the next seed picks
+     * others.
+     */
     public CrashSuite operations(int oneInSoMany) {
         oneOperationIn = oneInSoMany;
         return this;
     }
 
     /**
-     * Crashes each recovery, too, at each of its operations. Otherwise each operation of the work is crashed with all seeds, and each
-     * pair of an operation of the work and one of recovery with one of the seeds.
+     * Crashes every recovery at each operation with every seed. By default, each pair of a workload operation and a
+     * recovery operation is tried with one seed.
      */
     public CrashSuite thorough() {
         thorough = true;
@@ -94,9 +100,9 @@ public final class CrashSuite {
     }
 
     /**
-     * Runs all of it.
+     * Runs the suite.
      *
-     * @throws AssertionError if a promise is broken; the message says after which crash or fault, so that a debugger can be led there
+     * @throws AssertionError if a guarantee is violated; the message identifies the crash or fault
      */
     public Report run() {
         crashes = 0;
@@ -118,11 +124,11 @@ public final class CrashSuite {
     }
 
     /**
-     * What was done.
+     * The statistics of a run.
      *
-     * @param operations of the scenario on files, when nothing went wrong
-     * @param crashes that were recovered from, those in recovery included
-     * @param faults that were
+     * @param operations the file operations of an undisturbed run
+     * @param crashes the crashes tested, including those during recovery
+     * @param faults the faults tested
      */
     public record Report(int operations, int crashes, int faults) {}
 

@@ -1,14 +1,14 @@
 package dev.reknit.testkit.crash;
 
-/** How an operation on a file can fail while the machine goes on. */
+/** A failure of a file operation that the process survives. */
 public enum Fault {
-    /** The device fails; of a write, nothing is done. */
+    /** A device error; a write has no effect. */
     EIO("Input/output error"),
 
-    /** No room is left; of a write, nothing is done. */
+    /** A full disk; a write has no effect. */
     ENOSPC("No space left on device"),
 
-    /** No room is left in the middle of a write: its first half is done. Other operations fail as with {@link #ENOSPC}. */
+    /** The disk fills up halfway through a write. Other operations fail as with {@link #ENOSPC}. */
     SHORT_WRITE("No space left on device");
 
     private final String message;

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk with one folder, in memory, which keeps apart what was forced and what was not, and loses the latter as it is told: files
- * sector by sector, entries of the folder (creations, renames, deletions) one by one. It counts operations, and fails or goes
- * down at the one that it is told. The disk outlives its folder, which stands for a process: {@link #open} it, {@link #crash}, open it anew.
+ * An in-memory disk with one folder. A crash loses data that was not fsynced: file contents by sector, and creations,
+ * renames and deletions individually. The disk counts operations, and can fail or crash at a chosen one. An open folder
+ * represents a process: {@link #open} it, {@link #crash}, and open it again.
  *
  * <pre>{@code
  * SimulatedDisk disk = new SimulatedDisk();
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * assertThat(new Ledger(disk.open()).entries()).isEmpty();
  * }</pre>
  *
- * <p>After a failed force, what was to be forced is as lost as on Linux: it is read as if it were there, and no later force
- * writes it. Safe for use by several threads.
+ * <p>As on Linux, data whose fsync failed remains readable, but no later fsync writes it. Thread-safe.
  */
 public final class SimulatedDisk {
     private static final int SECTOR = 512;
@@ -59,7 +58,7 @@ public final class SimulatedDisk {
         }
     }
 
-    /** Creates an empty disk with sectors of 512 bytes, which are written whole or not at all. */
+    /** Creates an empty disk with sectors of 512 bytes, which are written atomically. */
     public SimulatedDisk() {
         this(SECTOR);
     }
@@ -67,7 +66,7 @@ public final class SimulatedDisk {
     /**
      * Creates an empty disk.
      *
-     * @param sector how many bytes are written whole or not at all, 1 or more; the fewer, the harder
+     * @param sector the number of bytes written atomically, 1 or more; smaller values make a stricter test
      */
     public SimulatedDisk(int sector) {
         if (sector < 1) {
@@ -92,38 +91,38 @@ public final class SimulatedDisk {
     }
 
     /**
-     * Has the machine go down in the n-th operation since {@link #open}, counted from 1; in the next one if there were
-     * more already, as other threads may have seen to; 0 for never.
+     * Schedules a crash at the n-th operation since {@link #open}, counted from 1, or at the next one if that has
+     * passed; 0 for never.
      */
     public synchronized void crashAt(int operation) {
         crashAt = operation;
     }
 
-    /** Has the n-th operation since {@link #open} fail, counted from 1; 0 for none. */
+    /** Fails the n-th operation since {@link #open}, counted from 1; 0 for none. */
     public synchronized void failAt(int operation, Fault how) {
         faultAt = operation;
         fault = how;
     }
 
-    /** How many operations there were since {@link #open}; reading counts, too. */
+    /** Returns the number of operations since {@link #open}, including reads. */
     public synchronized int operations() {
         return operations;
     }
 
-    /** What the operation was at which the machine went down, or else the last one. */
+    /** Describes the operation that crashed, or else the last one. */
     public synchronized String lastOperation() {
         return last;
     }
 
-    /** Whether an operation since {@link #open} failed, or the machine went down in it, as it was told. */
+    /** Returns whether a scheduled fault or crash has occurred since {@link #open}. */
     public synchronized boolean isStruck() {
         return struck;
     }
 
     /**
-     * The process ends, wherever it is, and what was not forced may be lost. Faults and crashes that were asked for are forgotten.
+     * Crashes now; data that was not fsynced may be lost. Clears the scheduled faults and crashes.
      *
-     * @param seed decides what is lost; six seeds in a row try six ways of losing
+     * @param seed selects the lost data; six consecutive seeds cover six patterns
      */
     public synchronized void crash(long seed) {
         end();
@@ -157,14 +156,14 @@ public final class SimulatedDisk {
         }
     }
 
-    /** The files as they are seen, by their names; copies. */
+    /** Returns copies of the current file contents, by name. */
     public synchronized Map<String, byte[]> files() {
         Map<String, byte[]> files = new TreeMap<>();
         seen.forEach((name, content) -> files.put(name, content.bytes()));
         return files;
     }
 
-    /** Puts a file there, past all counting, and safe: a damage, or a copy from elsewhere. */
+    /** Writes a file durably without counting an operation, to simulate damage or an external copy. */
     public synchronized void put(String name, byte[] bytes) {
         Content content = seen.computeIfAbsent(name, each -> new Content());
         content.replace(bytes);

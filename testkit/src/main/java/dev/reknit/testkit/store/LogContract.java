@@ -21,7 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
-/** What {@link Store} promises of its log. */
+/** The contract tests for the journal of a {@link Store}. */
 public abstract class LogContract extends StoreContract {
     private static final int MANY = 500;
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What {@link Store} promises of its snapshots. */
+/** The contract tests for the snapshots of a {@link Store}. */
 public abstract class SnapshotContract extends StoreContract {
     private static final int RECORD = 10_000;
     private static final int MANY = 200;

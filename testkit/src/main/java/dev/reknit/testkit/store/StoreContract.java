@@ -8,8 +8,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The promises of {@link Store} as tests. Who implements one extends {@link LogContract} and {@link SnapshotContract}, and says in a
- * subclass how their store is opened:
+ * The contract of {@link Store} as tests. To test an implementation, extend {@link LogContract} and
+ * {@link SnapshotContract}, and implement {@link #open}:
  *
  * <pre>{@code
  * class JdbcLogTest extends LogContract {
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * }
  * }</pre>
  *
- * <p>Needs JUnit Jupiter. What only a crash of the machine shows is left to {@link dev.reknit.testkit.crash.CrashSuite}.
+ * <p>Needs JUnit Jupiter. Test power failures with {@link dev.reknit.testkit.crash.CrashSuite}.
  */
 @Timeout(120)
 public abstract class StoreContract {
@@ -35,15 +35,15 @@ public abstract class StoreContract {
     /** Opens the store of this test: an empty one at first, the same one later. Two are never open at a time. */
     protected abstract Store open();
 
-    /** Ends a store as if its process ended: it is neither closed nor used again. Unless overridden, it is closed in good order. */
+    /** Abandons a store as if its process had been killed. The default implementation closes it cleanly. */
     protected void kill(Store running) {
         running.close();
     }
 
     /**
-     * Has all writes of a store fail from now on.
+     * Makes all further writes of a store fail.
      *
-     * @return whether that could be done; what a failure means is not tested otherwise
+     * @return false if that is not supported, which skips the failure tests
      */
     protected boolean breakDown(Store running) {
         return false;

@@ -1,6 +1,6 @@
 /**
- * What every implementation of a {@link dev.reknit.runtime.store.Store} is to pass. Start reading at {@link
- * dev.reknit.testkit.store.StoreContract}.
+ * The contract tests for implementations of {@link dev.reknit.runtime.store.Store}. Start reading at
+ * {@link dev.reknit.testkit.store.StoreContract}.
  */
 @NullMarked
 package dev.reknit.testkit.store;

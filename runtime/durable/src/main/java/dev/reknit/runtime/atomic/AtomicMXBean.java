@@ -23,6 +23,6 @@ public interface AtomicMXBean {
     @Description("Lock timeouts")
     long getTimeouts();
 
-    @Description("Deadlocks")
+    @Description("Detected deadlocks")
     long getDeadlocks();
 }

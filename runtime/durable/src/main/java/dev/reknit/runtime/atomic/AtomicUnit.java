@@ -14,15 +14,16 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of an {@link dev.reknit.Atomic} method that is not within another one, with all that is called by it.
+ * The transaction of an outermost {@link dev.reknit.Atomic} call, including its nested calls.
  *
- * <p>In memory, the {@link UndoLog} of the thread takes back what a failed unit has changed, and {@link HeldLocks} keep others away until it has ended. What is
- * saved has {@linkplain Participant participants}. If there is one, its decision and its part are safe as one, and nobody waits for the disk with a lock held. If
- * there are several, they commit in two phases (Gray, "Notes on Data Base Operating Systems", 1978): all but one prepare, that one decides, and
- * the others are told. One that was not told before a crash asks. Who has no record of a decision has not decided, so a unit that is taken back costs
- * no record of it (presumed abort: Mohan et al., "Transaction Management in the R* Distributed Database Management System", TODS 1986).
+ * <p>In memory, the thread's {@link UndoLog} provides rollback, and {@link HeldLocks} isolation. Durable resources join
+ * as {@linkplain Participant participants}. A single participant commits in one phase, and the locks are released
+ * before the fsync. Several use two-phase commit (Gray, "Notes on Data Base Operating Systems", 1978): all but one
+ * prepare, that one decides, and the others are notified, or ask after a crash. A missing decision means rollback, so
+ * rollbacks need no record (presumed abort: Mohan et al., "Transaction Management in the R* Distributed Database
+ * Management System", TODS 1986).
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 public final class AtomicUnit extends HeldLocks {
     private static final UUID NONE = new UUID(0, 0);
@@ -441,7 +442,7 @@ public final class AtomicUnit extends HeldLocks {
         return site;
     }
 
-    /** The same, for messages. */
+    /** Describes the unit for messages. */
     @Override
     public String toString() {
         return site.toString();

@@ -8,7 +8,7 @@ import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Severity;
 import dev.reknit.runtime.event.Site;
 
-/** What happened to the replicas of an object, beside what happens to the instances of any pool. */
+/** Events about the replicas of an object, in addition to those of any pool. */
 public sealed interface ReplicaEvent extends ExtensionEvent {
     @Override
     default String topic() {
@@ -28,8 +28,8 @@ public sealed interface ReplicaEvent extends ExtensionEvent {
      * @param from the number of the replica that failed
      * @param to the number of the new primary
      * @param reason how the former failed
-     * @param source where the new one has its state from
-     * @param replayed how many calls of the journal it had to run
+     * @param source the source of the new primary's state
+     * @param replayed the number of replayed calls
      * @param tookNanos how long it took from the failure until it could take the call, in nanoseconds
      */
     record Promoted(

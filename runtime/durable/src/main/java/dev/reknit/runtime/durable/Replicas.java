@@ -3,12 +3,12 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.replica.ReplicaSet;
 
-/** What a program may ask about the replicas of a {@link dev.reknit.Redundant} class. They are numbered from 0. Safe for use by several threads. */
+/** Identifies the replicas of a {@link dev.reknit.Redundant} class, which are numbered from 0. Thread-safe. */
 public final class Replicas {
     private Replicas() {}
 
     /**
-     * The number of the replica that is being constructed, so that each can take a device or a connection of its own.
+     * Returns the number of the replica under construction, so that each can open its own device or connection.
      *
      * @throws IllegalStateException outside of its constructor and the initializers of its fields
      */
@@ -22,9 +22,9 @@ public final class Replicas {
     }
 
     /**
-     * The number of the replica that answers now.
+     * Returns the number of the current primary.
      *
-     * @param object what {@code new} has returned
+     * @param object the object that {@code new} returned
      * @throws IllegalArgumentException if it has no replicas
      */
     public static int primary(Object object) {

@@ -3,9 +3,9 @@ package dev.reknit.runtime.durable;
 import java.time.Instant;
 
 /**
- * A checkpoint of one durable object, to which {@link RestorePoints} can take it back; also in a later run of the program.
+ * A checkpoint to which {@link RestorePoints} can restore a durable object, even after a restart.
  *
  * @param time when it was written
- * @param position the last record of the log whose effect is in it
+ * @param position the last journal record that it covers
  */
 public record RestorePoint(Instant time, long position) {}

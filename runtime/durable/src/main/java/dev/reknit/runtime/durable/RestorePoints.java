@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Takes durable objects back to earlier states while the program runs. Safe for use by several threads.
+ * Restores durable objects to earlier states while the application runs. Thread-safe.
  *
  * <pre>{@code
  * RestorePoint good = RestorePoints.create(prices);
@@ -25,25 +25,28 @@ import java.util.concurrent.atomic.AtomicReference;
  * RestorePoints.restore(prices, restored.undo());       // the import was right after all
  * }</pre>
  *
- * <p>The object stays the same and gets its old values; parts of its state that others still refer to are no longer its parts, unless they are in final
- * fields. Calls wait meanwhile. Methods with {@link dev.reknit.AfterRecovery} are called. An {@link Outbox} keeps the messages that it has now.
+ * <p>The object is restored in place. Objects within its state are replaced unless they are in final fields, so outside
+ * references to them become stale. Calls wait meanwhile. Methods with {@link dev.reknit.AfterRecovery} are called. An
+ * {@link Outbox} keeps the messages that it has now.
  *
- * <p>Each object that has taken part in an atomic unit with it since goes back to what was saved of it just before that unit, and so on. These have to be
- * alive, in the same store, and to have a checkpoint before. All is written to the log as one unit, and is safe when the call returns.
+ * <p>Every object that has shared a transaction with it since is restored to just before that transaction,
+ * transitively. These partners must be alive, be in the same store, and have an earlier checkpoint. The restore is one
+ * transaction, and is durable when the call returns.
  *
- * <p>A state can be had as long as the store has it, for which see {@link dev.reknit.Checkpointed#keep}, or its scheduled backups do.
+ * <p>A state is available while the store retains it ({@link dev.reknit.Checkpointed#keep}), or its scheduled backups
+ * do.
  *
- * <p>All methods throw {@link IllegalArgumentException} for objects that are not durable, or replicated; those that write throw {@link
- * IllegalStateException} within a checkpointed call.
+ * <p>All methods throw {@link IllegalArgumentException} for objects that are not durable, or replicated; those that
+ * write throw {@link IllegalStateException} within a checkpointed call.
  */
 public final class RestorePoints {
     private RestorePoints() {}
 
     /**
-     * What a restore has done.
+     * The result of a restore.
      *
-     * @param objects the object, and behind it the partners that went back with it
-     * @param undo the object just before; restoring that brings the partners along
+     * @param objects the object, followed by the partners restored with it
+     * @param undo the object's state just before; restoring it restores the partners too
      */
     public record Restored(List<Identity> objects, RestorePoint undo) {}
 
@@ -57,7 +60,7 @@ public final class RestorePoints {
         });
     }
 
-    /** The checkpoints that the store has of an object, newest first. */
+    /** Returns the retained checkpoints of an object, newest first. */
     public static List<RestorePoint> of(Object object) {
         return Handover.whileHere(object, () -> {
             DurableObject durable = durable(object);
@@ -72,16 +75,17 @@ public final class RestorePoints {
     }
 
     /**
-     * Takes an object back to one of its checkpoints.
+     * Restores an object to one of its checkpoints.
      *
-     * @throws StoreException if that is gone, or a partner cannot go back; nothing has changed. Also if the store ends, as for a journaled call
+     * @throws StoreException if the checkpoint is gone or a partner cannot be restored, in which case nothing has
+     *     changed; or if the store fails, as for a journaled call
      */
     public static Restored restore(Object object, RestorePoint point) {
         return Handover.whileHere(object, () -> restore(object, new Moment(point.time(), point.position())));
     }
 
     /**
-     * Takes an object back to what was saved of it at the end of a millisecond: the checkpoint before, and the log up to then.
+     * Restores an object to its saved state at the end of a millisecond, from the preceding checkpoint and the journal.
      *
      * @throws StoreException as {@link #restore(Object, RestorePoint)}
      */

@@ -43,8 +43,9 @@ public interface StoreMXBean {
     long getSafePosition();
 
     /**
-     * How things stand with an object: {@code state}, {@code unsaved}, {@code checkpoints}, {@code failed}, {@code position}, {@code
-     * longestPauseNanos} and, if there was a checkpoint, {@code last}, {@code lastFull}, {@code lastBytes}, {@code lastPauseNanos}.
+     * Returns the status of an object: {@code state}, {@code unsaved}, {@code checkpoints}, {@code failed},
+     * {@code position}, {@code longestPauseNanos} and, if there was a checkpoint, {@code last}, {@code lastFull},
+     * {@code lastBytes}, {@code lastPauseNanos}.
      *
      * @throws IllegalArgumentException if no object of that name is alive
      */
@@ -63,7 +64,7 @@ public interface StoreMXBean {
     int checkpointAll();
 
     /**
-     * Makes a backup of the store, to where {@code reknit.store.<name>.backup.to} says, and waits for it; its number.
+     * Backs up the store to {@code reknit.store.<name>.backup.to}, waits, and returns the number of the backup.
      *
      * @throws IllegalStateException if that is not configured
      */

@@ -4,9 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the values of a foreign class, which is neither woven nor known to the platform, are saved: taken apart into simple values, and put together
- * again. For values that do not change; they are written wherever they are referred to. Found by {@link java.util.ServiceLoader}. Safe for use by several
- * threads.
+ * Saves an immutable third-party class that is neither woven nor built in, by converting it to and from simple values.
+ * A value is written once for each reference to it. Found by {@link java.util.ServiceLoader}. Must be thread-safe.
  *
  * <pre>{@code
  * public final class MoneyCodec implements StateCodec<Money> {
@@ -28,17 +27,17 @@ public interface StateCodec<T> {
     /** The class, exactly: it is not used for subclasses. */
     Class<T> type();
 
-    /** What the class is called in the store; never to be changed. */
+    /** Returns the name of the class in the store. It must never change. */
     String name();
 
-    /** Rises when the parts change; 1 or more. */
+    /** Returns the version, 1 or more. Increase it when the parts change. */
     int version();
 
-    /** The parts of a value: strings, boxed numbers, enum constants, and other values that are not changed; null is allowed. */
+    /** Decomposes a value into strings, boxed numbers, enum constants and other immutable values; null is allowed. */
     List<@Nullable Object> parts(T value);
 
     /**
-     * A value of its parts.
+     * Rebuilds a value from its parts.
      *
      * @param version of the codec that wrote them
      */

@@ -80,7 +80,7 @@ class EvolutionTest {
                 .isInstanceOf(StateReadException.class)
                 .hasMessageStartingWith(
                         "The saved state does not fit the current class " + EvolutionTest.class.getName()
-                                + " of today: java.lang.ClassCastException: class java.util.HashMap cannot be cast")
+                                + ": java.lang.ClassCastException: class java.util.HashMap cannot be cast")
                 .hasMessageEndingWith(
                         ". Give the field its old type again, or a common supertype, such as Map for HashMap and"
                                 + " TreeMap.");

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What a breaker has counted since it was made. Successes are not among it: a call that goes well in a clean window
- * writes nothing. Safe for use by several threads.
+ * The counters of a breaker since its creation. Successes are not counted, so that the fast path writes nothing.
+ * Thread-safe.
  */
 public final class BreakerCounters {
     /** In the order of {@link BreakerState}. */
@@ -19,12 +19,12 @@ public final class BreakerCounters {
 
     BreakerCounters() {}
 
-    /** Calls that failed, in any state in which they are watched. */
+    /** Returns the number of recorded failures. */
     public long failures() {
         return failures.sum();
     }
 
-    /** Calls that ended, one way or the other, after they had taken too long; running ones are not among them. */
+    /** Returns the number of finished calls that were slow, whatever their outcome. */
     public long slow() {
         return slow.sum();
     }
@@ -34,7 +34,7 @@ public final class BreakerCounters {
         return rejected.sum();
     }
 
-    /** How often it has opened of its own accord, after a trial included. */
+    /** Returns how often the breaker has opened automatically, including after a trial. */
     public long opened() {
         return opened.sum();
     }

@@ -2,7 +2,7 @@ package dev.reknit.runtime.circuitbreaker;
 
 import dev.reknit.runtime.Description;
 
-/** A circuit breaker, to be looked at and operated by JMX. */
+/** The JMX interface of a circuit breaker. */
 @Description("A circuit breaker")
 public interface CircuitBreakerMXBean {
     @Description("Outcomes in the sliding window; 0 unless the breaker is closed")

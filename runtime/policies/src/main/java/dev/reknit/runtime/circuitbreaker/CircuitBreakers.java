@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The circuit breakers of an environment, to look at and to operate. A breaker is there from the first call of its
- * method on, or of its object or key. Safe for use by several threads.
+ * Inspects and controls the circuit breakers of an environment. A breaker exists from the first call of its method,
+ * object or key. Thread-safe.
  */
 public final class CircuitBreakers {
     private final Environment environment;
@@ -22,18 +22,18 @@ public final class CircuitBreakers {
         this.environment = environment;
     }
 
-    /** Those of an environment; {@link Environment#system()} is the program's. */
+    /** Returns the breakers of an environment; {@link Environment#system()} is the application's. */
     public static CircuitBreakers of(Environment environment) {
         return new CircuitBreakers(environment);
     }
 
-    /** All that there are. */
+    /** Returns all breakers. */
     public List<Control> all() {
         return find(any -> true);
     }
 
     /**
-     * Those of a method: several if its scope is an object or a key.
+     * Returns the breakers of a method: several if its scope is an object or a key.
      *
      * @param type the class of the objects that it is called on; the method's own if it is static
      * @param method its name, or name and parameters as the log shows them, such as {@code fetch(String)}; {@code *}
@@ -44,12 +44,12 @@ public final class CircuitBreakers {
                 && (entry.name().equals(method) || entry.name().startsWith(method + "(")));
     }
 
-    /** Those of a {@link CircuitBreaker#name()}. */
+    /** Returns the breakers with a {@link CircuitBreaker#name()}. */
     public List<Control> named(String name) {
         return find(entry -> entry.bean().isEmpty() && entry.name().equals(name));
     }
 
-    /** For each method whose keys or objects have breakers of their own, one that overrules them all while it is forced. */
+    /** Returns a control for each method with per-key or per-instance breakers. Forcing it overrides all of them. */
     public List<Control> overAllKeys() {
         return environment.states().all(BreakerGroup.class).stream()
                 .map(each -> new Control(each.state().whole(), environment.clock()))
@@ -77,7 +77,7 @@ public final class CircuitBreakers {
             this.clock = clock;
         }
 
-        /** What messages call it: the method, with the key if it has one, or the name that was given. */
+        /** Returns the name in messages: the method, with the key if it has one, or the name that was given. */
         public String name() {
             return breaker.name();
         }
@@ -92,17 +92,17 @@ public final class CircuitBreakers {
             return breaker.views(breaker.name(), clock).get(0);
         }
 
-        /** How long calls are still rejected for certain; zero unless it is open. */
+        /** Returns the minimum time for which calls are still rejected; zero unless the breaker is open. */
         public Duration untilHalfOpen() {
             return Duration.ofNanos(breaker.untilHalfOpenNanos(clock.nanoTime()));
         }
 
-        /** How long it has been in a state, in sum, since it was made. */
+        /** Returns the total time spent in a state. */
         public Duration timeIn(BreakerState state) {
             return breaker.timeIn(state, clock.nanoTime());
         }
 
-        /** What it has counted. */
+        /** Returns the counters. */
         public BreakerCounters counters() {
             return breaker.counters();
         }
@@ -112,7 +112,7 @@ public final class CircuitBreakers {
             breaker.force(BreakerState.FORCED_OPEN, clock);
         }
 
-        /** Lets calls pass until it is reset, whatever becomes of them; failures are counted. */
+        /** Admits all calls until it is reset; failures are still counted. */
         public void forceClosed() {
             breaker.force(BreakerState.FORCED_CLOSED, clock);
         }
@@ -122,7 +122,7 @@ public final class CircuitBreakers {
             breaker.force(BreakerState.DISABLED, clock);
         }
 
-        /** Closes, with an empty window; what was forced ends. */
+        /** Closes the breaker with an empty window, and ends any forced state. */
         public void reset() {
             breaker.reset(clock);
         }

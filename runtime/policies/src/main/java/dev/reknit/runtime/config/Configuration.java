@@ -23,12 +23,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is configured, by source, strongest first: values {@linkplain #set set} by the program, system properties,
- * environment variables, what a framework {@linkplain #supply supplies}, {@code reknit.properties} in the working folder, {@code reknit.properties} on the class path of
- * the guarded class. The most specific key wins, whatever its source; see {@link Key}.
+ * The configuration. Its sources, in descending priority: values {@linkplain #set set} by the application, system
+ * properties, environment variables, values that a framework {@linkplain #supply supplies}, {@code reknit.properties}
+ * in the working directory, and {@code reknit.properties} on the class path of the guarded class. The most specific key
+ * wins, whatever its source; see {@code docs/configuration.md}.
  *
- * <p>Nothing is read before it is first asked for. A change takes effect as a whole: {@link Overrides} that were given
- * out before keep what they have. What is wrong is told as an event, once. Safe for use by several threads.
+ * <p>Sources are read on first use. Changes take effect atomically. Each invalid setting is reported once, as an event.
+ * Thread-safe.
  */
 public final class Configuration {
     private final Supplier<Policies> policies;
@@ -202,16 +203,16 @@ public final class Configuration {
     }
 
     /**
-     * Sets a value, in place of one that was set for the key before.
+     * Sets or replaces a value.
      *
-     * @throws IllegalArgumentException if the key names no policy or attribute that there is, or the value cannot be parsed; nothing has changed
-     *     then. A class or method that is not there, and a value that a method refuses, are told as events
+     * @throws IllegalArgumentException if the policy or attribute is unknown, or the value cannot be parsed; nothing is
+     *     changed then. An unknown class or method, or a value that is invalid for a method, is reported as an event
      */
     public void set(String key, String value) {
         set(Map.of(key, value));
     }
 
-    /** Sets several values at once: no plan is made of one without the others. As {@link #set(String, String)}. */
+    /** Sets several values atomically; see {@link #set(String, String)}. */
     public void set(Map<String, String> values) {
         Map<String, @Nullable Setting> settings = new HashMap<>();
         values.forEach((key, value) -> {
@@ -283,8 +284,8 @@ public final class Configuration {
     }
 
     /**
-     * Reads files and system properties anew. A file in the working folder that cannot be read or parsed keeps what it
-     * said before.
+     * Reloads files and system properties. If the file in the working directory cannot be read or parsed, its previous
+     * values remain.
      */
     public void reload() {
         change(sources::reload);

@@ -3,7 +3,7 @@ package dev.reknit.runtime.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What was set cannot be used. The message names the key, the value, where it was set, and the values allowed. */
+/** Thrown for an invalid setting. The message names the key, the value, where it was set, and the values allowed. */
 public final class SettingException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

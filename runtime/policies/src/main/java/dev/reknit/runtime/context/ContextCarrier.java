@@ -1,26 +1,25 @@
 package dev.reknit.runtime.context;
 
 /**
- * Carries what belongs to a thread, such as the context of a log or of a trace, to the threads on which
- * the runtime goes on with a call: attempts after a wait, abandoned ones, hedges. An application or an extension makes one
- * known by {@link java.util.ServiceLoader}, in the class loader of the guarded class or of the runtime. Safe for use by
- * several threads.
+ * Propagates thread-local context, such as an MDC or a trace, to the threads on which Reknit continues a call:
+ * asynchronous retries, abandoned attempts and hedges. Register it for {@link java.util.ServiceLoader}, in the class
+ * loader of the guarded class or of the runtime. Must be thread-safe.
  *
- * <p>What a carrier throws is reported once, on standard error, and does not reach the application.
+ * <p>An exception of a carrier is reported once, on standard error, and does not reach the application.
  *
  * @apiNote SPI, for authors of extensions.
  */
 public interface ContextCarrier {
-    /** Takes what the current thread has. */
+    /** Captures the context of the current thread. */
     Captured capture();
 
-    /** What a thread had; may be put in place on several threads, one after another or at once. */
+    /** A captured context. It may be installed on several threads, even concurrently. */
     @FunctionalInterface
     interface Captured {
-        /** Nothing: puts nothing in place. */
+        /** The empty context. */
         Captured NOTHING = () -> () -> {};
 
-        /** Puts it in place on the current thread. */
+        /** Installs the context on the current thread. */
         Restored restore();
 
         /** Returns a task that runs another with context that can be bound only around a call, such as scoped values. */
@@ -32,7 +31,7 @@ public interface ContextCarrier {
     /** Undoes {@link Captured#restore}, on the same thread. */
     @FunctionalInterface
     interface Restored extends AutoCloseable {
-        /** Puts back what the thread had before. */
+        /** Restores the thread's previous context. */
         @Override
         void close();
     }

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all {@linkplain ContextCarrier carriers} carry from one thread to another.
+ * Captures the context of all {@linkplain ContextCarrier carriers} together.
  *
  * <pre>{@code
  * Captured context = Contexts.capture();                   // on the thread of the caller
@@ -46,10 +46,10 @@ public final class Contexts {
     private Contexts() {}
 
     /**
-     * Takes what the current thread has; {@link Captured#NOTHING} if that is nothing.
+     * Captures the context of the current thread; {@link Captured#NOTHING} if it has none.
      *
-     * @param owner a class of the application: its class loader's carriers, and its SLF4J's context, are meant, beside
-     *     those of the runtime's class loader
+     * @param owner an application class, whose class loader supplies carriers and the SLF4J MDC in addition to the
+     *     runtime's
      */
     public static Captured capture(Class<?> owner) {
         return capture(BY_CLASS.get(owner));

@@ -1,7 +1,4 @@
-/**
- * What goes along when a call goes on, on another thread. Start reading at {@link
- * dev.reknit.runtime.context.ContextCarrier}.
- */
+/** Context propagation between threads. Start reading at {@link dev.reknit.runtime.context.ContextCarrier}. */
 @NullMarked
 package dev.reknit.runtime.context;
 

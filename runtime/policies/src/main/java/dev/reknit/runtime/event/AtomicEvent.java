@@ -2,16 +2,16 @@ package dev.reknit.runtime.event;
 
 import org.jspecify.annotations.Nullable;
 
-/** What became of calls of {@link dev.reknit.Atomic} methods. One that fails is told by {@link Event.StateRestored}. */
+/** Events of {@link dev.reknit.Atomic} calls. A rollback is reported as {@link Event.StateRestored}. */
 public sealed interface AtomicEvent extends Event {
 
     /**
-     * A call has changed durable objects, and all that it changed is safe.
+     * A transaction has committed, and its changes are durable.
      *
      * @param site the method
-     * @param objects what the objects are known by, separated by commas
+     * @param objects the identities of the changed objects, separated by commas
      * @param stores how many stores they are in
-     * @param tookNanos how long it took from the end of the method's body until it was safe, in nanoseconds
+     * @param tookNanos how long it took from the end of the method's body until it was durable, in nanoseconds
      */
     record Committed(Site site, String objects, int stores, long tookNanos) implements AtomicEvent {
         @Override
@@ -34,12 +34,12 @@ public sealed interface AtomicEvent extends Event {
     }
 
     /**
-     * A store has asked another one, when it was opened, what became of a call that a crash had interrupted.
+     * A store has resolved a transaction that a crash had left in doubt.
      *
-     * @param store the one that asked
+     * @param store the store that was in doubt
      * @param method that was called
      * @param decides the store that has decided
-     * @param kept whether the call is kept; otherwise it did not happen
+     * @param kept true if it committed, false if it rolled back
      */
     record Settled(String store, String method, String decides, boolean kept) implements AtomicEvent {
         @Override

@@ -2,7 +2,7 @@ package dev.reknit.runtime.event;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happened to checkpoints of objects that outlive their process. */
+/** Events about the checkpoints of durable objects. */
 public sealed interface CheckpointEvent extends Event {
     @Override
     default @Nullable ClassLoader loader() {
@@ -10,10 +10,10 @@ public sealed interface CheckpointEvent extends Event {
     }
 
     /**
-     * A checkpoint is safe.
+     * A checkpoint is durable.
      *
-     * @param reason what made somebody write it
-     * @param full whether all of the object is in it, or only what was changed
+     * @param reason the trigger
+     * @param full whether it is full rather than incremental
      * @param bytes its size
      * @param pauseNanos how long calls on the object had to wait for it, in nanoseconds
      * @param tookNanos how long it took to write, in nanoseconds
@@ -48,9 +48,10 @@ public sealed interface CheckpointEvent extends Event {
     }
 
     /**
-     * A checkpoint has only what woven code has changed; what reflection has written is looked for later. Told once for each class and store.
+     * A checkpoint has only the changes made by woven code; reflective writes are detected later. Reported once per
+     * class and store.
      *
-     * @param object the first of its class for which that is so
+     * @param object the first affected object of its class
      */
     record Uncompared(String object, String store) implements CheckpointEvent {
         @Override
@@ -66,7 +67,7 @@ public sealed interface CheckpointEvent extends Event {
     }
 
     /**
-     * A checkpoint could not be written; those before are as they were.
+     * A checkpoint could not be written; earlier ones are intact.
      *
      * @param failure why
      */
@@ -85,10 +86,10 @@ public sealed interface CheckpointEvent extends Event {
     }
 
     /**
-     * Objects of a class are not saved, though it inherits that they are; told once for a class.
+     * Objects of a subclass of a durable class are not saved. Reported once per class.
      *
      * @param type the class
-     * @param reason a sentence, of which the class is the subject; ends with the cure
+     * @param reason the reason and the fix
      */
     record Impossible(Class<?> type, String reason) implements CheckpointEvent {
         @Override
@@ -109,7 +110,7 @@ public sealed interface CheckpointEvent extends Event {
     }
 
     /**
-     * A checkpoint cannot be read, and is passed over: an older one is taken, or the log from its beginning, if there is either.
+     * An unreadable checkpoint is skipped. Recovery uses an older one, or the whole journal, if either exists.
      *
      * @param snapshot its number
      * @param damaged the number of the one that is damaged: itself, or one that it builds on

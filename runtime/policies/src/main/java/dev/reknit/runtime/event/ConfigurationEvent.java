@@ -4,10 +4,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to the configuration. What it means for a method is told by {@link Event.PlanRejected}. */
+/** Events about the configuration. {@link Event.PlanRejected} reports settings that are invalid for a method. */
 public sealed interface ConfigurationEvent extends Event {
     /**
-     * Something is configured otherwise than before.
+     * The configuration has changed.
      *
      * @param keys the keys whose values changed, were added or removed
      */
@@ -29,8 +29,8 @@ public sealed interface ConfigurationEvent extends Event {
     }
 
     /**
-     * A configuration file could not be read or parsed. For the one in the working folder, what it said before still
-     * holds.
+     * A configuration file could not be read or parsed. For the one in the working directory, the previous values
+     * remain.
      *
      * @param reason why
      */
@@ -53,12 +53,12 @@ public sealed interface ConfigurationEvent extends Event {
     }
 
     /**
-     * A configuration file is in an encoding that had to be guessed, which matters to what it says.
+     * The encoding of a configuration file had to be guessed, which affects its values.
      *
-     * @param reason what it was read as, and the settings that may be something else
+     * @param reason the assumed encoding, and the affected settings
      */
     record Doubtful(String file, String reason) implements ConfigurationEvent {
-        /** Tells of a file if there is a reason to. */
+        /** Publishes the event if there is a reason. */
         public static void tell(String file, String reason, Consumer<? super ConfigurationEvent> events) {
             if (!reason.isEmpty()) {
                 events.accept(new Doubtful(file, reason));

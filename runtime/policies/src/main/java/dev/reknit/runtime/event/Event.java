@@ -74,7 +74,7 @@ public sealed interface Event
     }
 
     /**
-     * An attempt begins. Told only while a listener {@linkplain Listener#followsAttempts follows attempts}.
+     * An attempt begins. Published only while a listener {@linkplain Listener#followsAttempts follows attempts}.
      *
      * @param attempt the number of the attempt, from 1
      */
@@ -92,7 +92,8 @@ public sealed interface Event
     }
 
     /**
-     * An attempt has ended, in whatever way, before the policies decide on its outcome. Told as {@link AttemptBegan} is.
+     * An attempt has ended, in whatever way, before the policies decide on its outcome. Published under the same
+     * condition as {@link AttemptBegan}.
      *
      * @param attempt the number of the attempt, from 1
      * @param tookNanos how long it took, in nanoseconds
@@ -209,10 +210,10 @@ public sealed interface Event
     }
 
     /**
-     * Attempts on threads of the runtime's own, or what policies do later, have to wait, since all the threads that there
-     * may be are busy: with attempts that were left behind and do not end, or with more calls than that at a time.
+     * All worker threads are busy, so attempts and scheduled policy work are queued. The cause is abandoned attempts
+     * that never finish, or too many concurrent calls.
      *
-     * @param threads how many there are
+     * @param threads the number of threads
      */
     record ThreadsExhausted(int threads) implements Event {
         @Override
@@ -253,12 +254,11 @@ public sealed interface Event
     }
 
     /**
-     * The state of an object is again what it was before the call.
+     * A call was rolled back.
      *
-     * @param objects how many objects and changes were put back
+     * @param objects the number of restored objects and changes
      * @param failure why; null when a result was not accepted
-     * @param unrestored the paths that could not be restored, or captured so that they may have changed; empty when all
-     *     is well
+     * @param unrestored the paths that could not be captured or restored; empty if the rollback is complete
      */
     record StateRestored(Site site, int objects, @Nullable Throwable failure, String unrestored) implements AtSite {
         @Override
@@ -299,7 +299,7 @@ public sealed interface Event
     }
 
     /**
-     * A checkpointed call waits long for its object, since another thread is in one. Told once for each wait.
+     * A checkpointed call has waited long for an object that another thread holds. Reported once per wait.
      *
      * @param object what it waits for
      * @param holder the other thread, its state, and where it is
@@ -321,7 +321,7 @@ public sealed interface Event
     }
 
     /**
-     * A call that failed on one instance goes on to the next.
+     * A call that failed on one instance fails over to the next.
      *
      * @param method the method that was called on the instance, or the guarded method
      * @param from the instance or alternate that failed
@@ -345,11 +345,11 @@ public sealed interface Event
     }
 
     /**
-     * An instance failed too often in a row and is passed over for a while.
+     * An instance was ejected after consecutive failures.
      *
      * @param instance the instance
      * @param failures how many failures in a row
-     * @param ejectionNanos how long it is passed over, in nanoseconds
+     * @param ejectionNanos the duration of the ejection, in nanoseconds
      * @param left how many instances of the group are in use
      * @param failure the last failure
      */
@@ -409,10 +409,10 @@ public sealed interface Event
     }
 
     /**
-     * A class, or a member of it, was left as it is.
+     * A class or member was not woven.
      *
      * @param className its binary name
-     * @param reason why, and how to mend it
+     * @param reason the reason and the fix
      */
     record ClassRefused(@Nullable ClassLoader loader, String className, String reason) implements Event {
         @Override
@@ -454,7 +454,7 @@ public sealed interface Event
      * A rule selected no method, or another rule won over it.
      *
      * @param rule its file and line
-     * @param reason what it was about, and how to mend it
+     * @param reason the reason and the fix
      */
     record RuleWithoutEffect(@Nullable ClassLoader loader, String rule, String reason) implements Event {
         @Override
@@ -470,7 +470,7 @@ public sealed interface Event
     }
 
     /**
-     * The policies of a method could not be put together; it runs without any.
+     * The policies of a method could not be built; it runs without any.
      *
      * @param failure why
      */
@@ -488,10 +488,10 @@ public sealed interface Event
     }
 
     /**
-     * A policy of a method, or something that it says, never acts.
+     * A policy or one of its attributes has no effect.
      *
-     * @param policy the simple name of the annotation; of several, with commas between
-     * @param reason why, and how to mend it
+     * @param policy the simple names of the annotations, separated by commas
+     * @param reason the reason and the fix
      */
     record PolicyWithoutEffect(Site site, String policy, String reason) implements AtSite {
         @Override
@@ -513,7 +513,7 @@ public sealed interface Event
     }
 
     /**
-     * A class has made guards with many names. Each name has state and numbers of its own, as long as the class is there.
+     * A class has created guards with many names. Each name retains its state and meters until the class is unloaded.
      *
      * @param site the latest of them
      * @param guards how many names there are
@@ -533,8 +533,8 @@ public sealed interface Event
     }
 
     /**
-     * What is configured for a method is not allowed. It keeps the plan that it has; if it has none, it gets the one of
-     * its annotations as written.
+     * The configuration of a method is invalid. The method keeps its current plan, or else uses its annotations as
+     * written.
      *
      * @param failure why; names what is set, and where
      */
@@ -583,7 +583,7 @@ public sealed interface Event
     }
 
     /**
-     * A policy did not let an attempt of a call in.
+     * A policy rejected an attempt.
      *
      * @param policy the simple name of the annotation
      * @param reason why, with the numbers
@@ -609,7 +609,7 @@ public sealed interface Event
      * A circuit breaker changed its state.
      *
      * @param site the method that it guards; of several that share it, one
-     * @param breaker what it is known by: the method, with the key if it has one, or a name
+     * @param breaker its identity: the method, with the key if it has one, or a name
      * @param reason why, such as {@code 10 of 20 calls failed}
      */
     record CircuitBreakerChanged(Site site, String breaker, BreakerState from, BreakerState to, String reason)

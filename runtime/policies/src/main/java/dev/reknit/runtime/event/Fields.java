@@ -2,7 +2,7 @@ package dev.reknit.runtime.event;
 
 import org.jspecify.annotations.Nullable;
 
-/** Takes the named values of an event, in the order in which they are to be read. */
+/** Receives the named values of an event, in log order. */
 @FunctionalInterface
 public interface Fields {
     /** Takes one value; names are lowerCamelCase and carry the unit, such as {@code delayMs}. */

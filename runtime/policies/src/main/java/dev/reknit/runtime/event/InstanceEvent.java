@@ -2,7 +2,7 @@ package dev.reknit.runtime.event;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happened to one instance behind a {@link dev.reknit.Redundant} field, beside ejection and return. */
+/** Events about one instance of a {@link dev.reknit.Redundant} field, other than ejection and return. */
 public sealed interface InstanceEvent extends Event {
     /** The field. */
     @Override
@@ -14,7 +14,7 @@ public sealed interface InstanceEvent extends Event {
     }
 
     /**
-     * An instance takes long, so another is asked as well.
+     * An instance is slow, so the call is hedged on another.
      *
      * @param method the method that was called
      * @param instance the slow one
@@ -38,7 +38,7 @@ public sealed interface InstanceEvent extends Event {
     }
 
     /**
-     * An instance answered something else than the majority.
+     * An instance disagreed with the majority.
      *
      * @param method the method that was called
      * @param instance the instance

@@ -23,7 +23,7 @@ public enum Kind implements EventCode {
     CIRCUIT_BREAKER_HALF_OPENED("circuitbreaker", Severity.INFO, "circuit breaker half-open"),
     /** {@link Event.CircuitBreakerChanged} to closed. */
     CIRCUIT_BREAKER_CLOSED("circuitbreaker", Severity.INFO, "circuit breaker closed"),
-    /** {@link Event.CircuitBreakerChanged} to a state that somebody decided on. */
+    /** {@link Event.CircuitBreakerChanged} to a forced state. */
     CIRCUIT_BREAKER_FORCED("circuitbreaker", Severity.WARN, "circuit breaker forced"),
     /** {@link Event.SettingsDiffer}. */
     SETTINGS_DIFFER("circuitbreaker", Severity.WARN, "conflicting settings for a shared name, the latest apply"),

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.event;
 
-/** A listener that is told when events happened, and in which calls. As {@link Listener} otherwise. */
+/** A {@link Listener} that also receives the time of each event, and the call that it belongs to. */
 public interface OccurrenceListener extends Listener {
     /** Takes one event, with its time and call. */
     void on(Occurrence occurrence);

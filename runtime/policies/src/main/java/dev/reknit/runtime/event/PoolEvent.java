@@ -2,7 +2,7 @@ package dev.reknit.runtime.event;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happened to the instances behind a {@link dev.reknit.Redundant} field as a group. */
+/** Events about the pool of a {@link dev.reknit.Redundant} field as a whole. */
 public sealed interface PoolEvent extends Event {
     /**
      * Instances have joined or left, since the list that they are from has changed.

@@ -2,7 +2,7 @@ package dev.reknit.runtime.event;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happened while an object was given its saved state. */
+/** Events about the recovery of durable objects. */
 public sealed interface RecoveryEvent extends Event {
     @Override
     default @Nullable ClassLoader loader() {
@@ -10,12 +10,12 @@ public sealed interface RecoveryEvent extends Event {
     }
 
     /**
-     * An object has its saved state.
+     * An object has been recovered.
      *
-     * @param object what it is known by
+     * @param object its identity
      * @param checkpoint the number of the checkpoint that it began with; 0 for none
      * @param entries how many journaled calls were applied or replayed
-     * @param diverged after how many of them something else had been done than at first
+     * @param diverged the number of replayed calls that diverged
      * @param tookNanos how long it took, in nanoseconds
      */
     record Done(String object, String store, long checkpoint, long entries, long diverged, long tookNanos)
@@ -39,8 +39,8 @@ public sealed interface RecoveryEvent extends Event {
     /**
      * Recovering an object takes long.
      *
-     * @param done how many journaled calls were run again so far
-     * @param entries how many there are of the object in the log
+     * @param done how many journaled calls were replayed so far
+     * @param entries the object's number of journal entries
      */
     record GoesOn(String object, String store, long done, long entries) implements RecoveryEvent {
         @Override
@@ -58,9 +58,10 @@ public sealed interface RecoveryEvent extends Event {
     }
 
     /**
-     * The saved state has fields that its classes do not have any more. What they held is kept, and saved again with the objects.
+     * The saved state has fields that its classes do not have any more. What they held is kept, and saved again with
+     * the objects.
      *
-     * @param fields each as {@code Class.field}, with commas between
+     * @param fields each as {@code Class.field}, separated by commas
      */
     record UnknownFields(String object, String store, String fields) implements RecoveryEvent {
         @Override
@@ -77,9 +78,9 @@ public sealed interface RecoveryEvent extends Event {
     }
 
     /**
-     * A journaled call that was run again has done something else than at first.
+     * A replayed call had different effects than the original.
      *
-     * @param position of its entry in the log; 0 if the state was another before any
+     * @param position its journal position; 0 if the state already differed before the first call
      */
     record Diverged(String object, String store, long position, String method) implements RecoveryEvent {
         @Override
@@ -97,10 +98,10 @@ public sealed interface RecoveryEvent extends Event {
     }
 
     /**
-     * A journaled call was run again, and nothing says that it has done something else than at first; but not all that it did could be compared. Told
-     * once for each method and store.
+     * A replayed call did not diverge, but some of its effects could not be compared. Reported once per method and
+     * store.
      *
-     * @param position of its entry in the log
+     * @param position its journal position
      */
     record Uncompared(String object, String store, long position, String method) implements RecoveryEvent {
         @Override
@@ -118,9 +119,9 @@ public sealed interface RecoveryEvent extends Event {
     }
 
     /**
-     * A journaled call could not be run again and is taken as one that did not happen, since {@code reknit.store.<name>.giveUp} names it.
+     * A call could not be replayed and was skipped, because {@code reknit.store.<name>.skipEntries} lists it.
      *
-     * @param position of its entry in the log
+     * @param position its journal position
      * @param failure what it threw, or why it could not be run
      */
     record GaveUp(String object, String store, long position, String method, Throwable failure)

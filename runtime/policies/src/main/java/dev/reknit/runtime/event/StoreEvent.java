@@ -2,7 +2,7 @@ package dev.reknit.runtime.event;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happened to a store. */
+/** Events about stores. */
 public sealed interface StoreEvent extends Event {
     @Override
     default @Nullable ClassLoader loader() {
@@ -10,12 +10,12 @@ public sealed interface StoreEvent extends Event {
     }
 
     /**
-     * A store has ended: nothing more is written to it.
+     * A store has failed, and rejects writes.
      *
      * @param store its name
-     * @param where it is
-     * @param inMemory whether objects go on without it, rather than calls that need it failing
-     * @param failure what ended it
+     * @param where its location
+     * @param inMemory whether its objects continue in memory; otherwise calls that need the store fail
+     * @param failure the cause
      */
     record Ended(String store, String where, boolean inMemory, Throwable failure) implements StoreEvent {
         @Override
@@ -70,7 +70,7 @@ public sealed interface StoreEvent extends Event {
     /**
      * The handler of an outbox threw, and will be given the message again.
      *
-     * @param object what the object is known by that has the outbox
+     * @param object the identity of the outbox's owner
      * @param outbox the field that the outbox is in
      * @param attempt how often this message was tried by this process
      * @param delayNanos the wait before the next attempt, in nanoseconds
@@ -94,12 +94,12 @@ public sealed interface StoreEvent extends Event {
     }
 
     /**
-     * A store was taken up by the first durable object in it.
+     * A store was opened for its first durable object.
      *
      * @param store its name
-     * @param where it is
+     * @param where its location
      * @param checkpointed how many objects have checkpoints
-     * @param entries how many calls are in the log
+     * @param entries how many calls are in the journal
      * @param tookNanos how long it took, in nanoseconds
      */
     record Opened(String store, String where, int checkpointed, long entries, long tookNanos) implements StoreEvent {

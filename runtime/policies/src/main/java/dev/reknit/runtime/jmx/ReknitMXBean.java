@@ -3,7 +3,7 @@ package dev.reknit.runtime.jmx;
 import dev.reknit.runtime.Description;
 import java.util.Map;
 
-/** The program as a whole. */
+/** The JMX interface for process-wide state. */
 @Description("Process-wide state of Reknit")
 public interface ReknitMXBean {
     @Description("The version of Reknit; unknown if it does not run from its jar")
@@ -34,13 +34,13 @@ public interface ReknitMXBean {
             + " rejected calls are always counted")
     boolean isCountingSuccesses();
 
-    /** Has successes counted; or no longer, unless an exporter of numbers wants them. */
+    /** Enables or disables the counting of successes. It stays enabled while a metrics exporter needs it. */
     void setCountingSuccesses(boolean on);
 
     /**
-     * The latest events, one a line; they are kept from the first call on.
+     * Returns the latest events, one per line. Recording starts with the first call of this method.
      *
-     * @param number those after it; 0 for all
+     * @param number the number of the last event already seen; 0 for all
      * @return the number of the latest event, followed by the lines
      */
     @Description("The latest events, one per line; recording starts with the first call of this operation")

@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the holder of a {@link dev.reknit.Locked} or {@link dev.reknit.LeaderOnly} method has. It ends by the clock of the program, counted from before its
- * last renewal was asked for, so never after the next one may begin.
+ * The lease under which a {@link dev.reknit.Locked} or {@link dev.reknit.LeaderOnly} method runs. It expires by the
+ * local clock, counted from before the last renewal request, so it never overlaps the next holder's lease.
  *
- * <p>Other systems can refuse a holder that is late, such as one that was paused, if they keep the highest token:
+ * <p>Other systems can reject a stale holder, such as one that was paused, by storing the highest fencing token:
  *
  * <pre>{@code
  * update report set text = ?, token = ? where id = ? and token <= ?        -- twice Lease.token()
@@ -80,9 +80,10 @@ public final class Lease {
     }
 
     /**
-     * The token of the innermost locked method that this thread is in: higher than that of each holder before.
+     * Returns the fencing token of this thread's innermost locked method. It is higher than that of every earlier
+     * holder.
      *
-     * @throws IllegalStateException if it is in none
+     * @throws IllegalStateException if the thread is not in such a method
      */
     public static long token() {
         Frame frame = CURRENT.get();
@@ -107,7 +108,7 @@ public final class Lease {
         return tokens;
     }
 
-    /** Why this thread may write nothing more: a lock that it was given is another's by now, or may be. Null if all is well. */
+    /** Returns why this thread may have lost one of its locks and must stop writing; null if it holds them all. */
     public static @Nullable String lost() {
         return lost((name, token) -> token);
     }
@@ -125,14 +126,14 @@ public final class Lease {
         }
     }
 
-    /** What keeps the highest token of each lease. */
+    /** Stores the highest fencing token of each lease. */
     @FunctionalInterface
     public interface Fence {
-        /** Takes note of a token, and returns the highest so far. */
+        /** Records a token, and returns the highest so far. */
         long admit(String name, long token);
     }
 
-    /** The same for a write behind a fence. A lease is lost from now on if the fence knows a later holder. */
+    /** Checks the leases like {@link #lost()}, and also treats a lease as lost if the fence has seen a later holder. */
     public static @Nullable String lost(Fence fence) {
         for (Frame each = live(CURRENT.get()); each != null; each = live(each.outer)) {
             Lease lease = each.lease;

@@ -7,17 +7,17 @@ import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Severity;
 
-/** What happened to locks and leaders. */
+/** Events about locks and leader election. */
 public final class LeaseEvent {
     private static final String TOPIC = "lock";
 
     private LeaseEvent() {}
 
     /**
-     * An attempt has got a lock.
+     * An attempt has acquired a lock.
      *
      * @param lease its name
-     * @param token higher than those of the holders before
+     * @param token the fencing token
      */
     public record Acquired(String lease, long token) implements ExtensionEvent {
         @Override
@@ -48,10 +48,10 @@ public final class LeaseEvent {
     }
 
     /**
-     * This program leads from now on.
+     * This process has become the leader.
      *
-     * @param lease what it leads
-     * @param token higher than those of the leaders before
+     * @param lease the name of the leadership
+     * @param token the fencing token
      */
     public record Leading(String lease, long token) implements ExtensionEvent {
         @Override

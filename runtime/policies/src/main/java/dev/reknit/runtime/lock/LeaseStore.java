@@ -10,10 +10,10 @@ import java.time.Duration;
  */
 public interface LeaseStore extends AutoCloseable {
     /**
-     * What became of a request.
+     * The result of a request for a lease.
      *
      * @param token of the new holder; 0 if another one has the lease
-     * @param holder who has it, in words
+     * @param holder a description of the holder
      */
     record Answer(long token, String holder) {}
 
@@ -21,22 +21,23 @@ public interface LeaseStore extends AutoCloseable {
     Duration length();
 
     /**
-     * Takes a lease if nobody has it.
+     * Acquires a lease if it is free.
      *
-     * @throws IllegalStateException if the store cannot be reached, with what to do about it; the lease may have been taken, and then expires
+     * @throws IllegalStateException if the store cannot be reached, with what to do about it; the lease may have been
+     *     taken, and then expires
      */
     Answer take(String name);
 
     /**
-     * The same, with a token above one that a store of objects has seen. If an implementation cannot do that, such a store refuses its holders until its tokens
-     * have caught up.
+     * Acquires a lease with a token above one that a store of objects has seen. If an implementation cannot do that,
+     * such a store rejects its holders until the tokens have caught up.
      */
     default Answer take(String name, long above) {
         return take(name);
     }
 
     /**
-     * The same for a caller that waits only so long. A store may exceed a timeout that is too short for one request.
+     * Acquires a lease, with a timeout. A store may exceed a timeout that is too short for one request.
      *
      * @throws IllegalArgumentException if the store is misconfigured, so that waiting does not help
      */
@@ -45,7 +46,8 @@ public interface LeaseStore extends AutoCloseable {
     }
 
     /**
-     * The token of a new holder. It keeps up with the time, for the sake of other systems that have seen tokens of a place where locks were before.
+     * Computes the token of a new holder. Tokens keep up with the clock, so that they still increase after a move to
+     * another lock store.
      *
      * @param last that of the holder before; 0 if there was none
      * @param nowMillis since 1970
@@ -55,9 +57,9 @@ public interface LeaseStore extends AutoCloseable {
     }
 
     /**
-     * Makes a lease last for its length again.
+     * Renews a lease for its full length.
      *
-     * @return false if another one has got it
+     * @return false if it has another holder
      * @throws IllegalStateException if the store cannot be reached
      */
     boolean renew(String name, long token);
@@ -76,7 +78,7 @@ public interface LeaseStore extends AutoCloseable {
     }
 
     /**
-     * Lets the next one have a lease; does nothing if another one has it.
+     * Releases a lease; does nothing if it has another holder.
      *
      * @throws IllegalStateException if the store cannot be reached
      */

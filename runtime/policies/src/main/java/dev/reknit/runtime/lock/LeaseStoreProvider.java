@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public interface LeaseStoreProvider {
-    /** What {@code reknit.locks.type} says to mean this one; {@code folder} is taken. */
+    /** Returns the value of {@code reknit.locks.type} that selects this provider; {@code folder} is reserved. */
     String type();
 
-    /** The words behind {@code reknit.locks.} that it knows. */
+    /** Returns the supported properties, without the prefix {@code reknit.locks.}. */
     Set<String> words();
 
     /**
      * Opens a store.
      *
-     * @param settings what is configured, by the words
+     * @param settings the configured values, by property
      * @param loader of the class that asks for it; null for the runtime's
      * @return null if there is one machine only, so that a folder will do
      * @throws IllegalArgumentException if a setting is not allowed

@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/**
- * The values of a histogram at one moment. Immutable. Values that are being recorded at that moment may be in the sum
- * and not yet in the count; each is in all of them once nobody records.
- */
+/** An immutable snapshot of a histogram. Values recorded concurrently may be in the sum but not yet in the count. */
 public final class Distribution {
     static final Distribution EMPTY = new Distribution(new long[0], 0, 0);
 
@@ -24,39 +21,39 @@ public final class Distribution {
     }
 
     /**
-     * Values that are nearly alike.
+     * A range of the histogram.
      *
-     * @param low the least value that falls here
-     * @param high the greatest
-     * @param count how many did; more than 0
+     * @param low the inclusive lower bound
+     * @param high the inclusive upper bound
+     * @param count the number of values; more than 0
      */
     public record Bucket(long low, long high, long count) {}
 
-    /** How many values there are. */
+    /** Returns the number of values. */
     public long count() {
         return count;
     }
 
-    /** Their exact sum, modulo 2^64. */
+    /** Returns the exact sum, modulo 2^64. */
     public long sum() {
         return sum;
     }
 
-    /** The greatest, exactly; 0 if there is none. */
+    /** Returns the exact maximum; 0 if there are no values. */
     public long max() {
         return max;
     }
 
-    /** Their mean; 0 if there is none. */
+    /** Returns the mean; 0 if there are no values. */
     public double mean() {
         return count == 0 ? 0 : (double) sum / count;
     }
 
     /**
-     * The value that a share of all values does not exceed, off by at most 1/32 of it; 0 if there is none.
+     * Returns a quantile, with a relative error of at most 1/32; 0 if there are no values.
      *
      * @param share from 0 to 1
-     * @throws IllegalArgumentException if it is not
+     * @throws IllegalArgumentException if the share is out of range
      */
     public long quantile(double share) {
         if (!(share >= 0 && share <= 1)) {

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * One number that can be read, by its name and tags. Where two methods have the same name, overloads or a class that
- * is there twice, their numbers are added up, as MicroProfile says. Safe for use by several threads.
+ * A metric, identified by its name and tags. Methods with the same name, such as overloads, share their meters, as
+ * MicroProfile specifies. Thread-safe.
  */
 public final class Meter {
     private final Id id;

@@ -1,19 +1,19 @@
 package dev.reknit.runtime.metrics;
 
 /**
- * Is told which meters there are. Called by whichever thread made a plan, one call at a time, so it should be quick;
- * what it throws is reported and otherwise ignored.
+ * Receives meters as they are added and removed. Calls are serialized, and run on the thread that builds a plan, so
+ * they should be quick. Exceptions are logged and otherwise ignored.
  */
 public interface MeterListener {
     /** A meter can be read from now on. */
     void added(Meter meter);
 
-    /** What a meter read is gone; it reads 0. */
+    /** Reports that a meter's source is gone; it now reads 0. */
     default void removed(Meter meter) {}
 
     /**
-     * A histogram has taken a value: for exporters that have histograms of their own. Called on the thread of the call, by
-     * several at a time. Not called for what a listener measures by being told.
+     * Reports a value recorded in a histogram, for exporters that keep their own. Called concurrently, on the threads
+     * of the calls, but not for calls that the listener itself makes.
      *
      * @param value in the unit of the meter's type
      * @param times how many values it stands for, since not every call is {@linkplain Sampling timed}
@@ -21,8 +21,8 @@ public interface MeterListener {
     default void measured(Meter meter, long value, int times) {}
 
     /**
-     * Whether calls that succeed at once are to be counted, and times measured, for this listener. Asked once, when it
-     * subscribes. True unless overridden.
+     * Returns whether this listener needs first-attempt successes counted and attempts timed. Called once, on
+     * subscription. The default is true.
      */
     default boolean wantsSuccesses() {
         return true;

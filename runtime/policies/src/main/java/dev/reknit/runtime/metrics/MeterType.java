@@ -3,7 +3,7 @@ package dev.reknit.runtime.metrics;
 import java.util.List;
 
 /**
- * What meters of one name have in common.
+ * The metadata shared by the meters of one name.
  *
  * @param name such as {@code ft.retry.calls.total}
  * @param tags the keys of its tags, in the order in which they are shown; the first says what is measured
@@ -20,9 +20,9 @@ public record MeterType(String name, Kind kind, Unit unit, List<String> tags, St
         HISTOGRAM
     }
 
-    /** What values are measured in. */
+    /** The unit of a meter. */
     public enum Unit {
-        /** A number of things. */
+        /** A count. */
         NONE,
         /** Nanoseconds. */
         NANOSECONDS

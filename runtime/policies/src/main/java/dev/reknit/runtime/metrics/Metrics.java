@@ -11,14 +11,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All meters of an environment. An exporter {@linkplain #subscribe subscribes}; whoever wants the numbers once asks
- * for the {@linkplain #meters meters}.
+ * All meters of an environment. An exporter {@linkplain #subscribe subscribes}; for a single reading, call
+ * {@link #meters}.
  *
- * <p>What goes wrong is always counted: failures, retries, rejections, changes of state. A call that succeeds at once is
- * counted, and time is measured, while somebody reads the numbers: from the first {@linkplain #subscribe subscription},
- * or {@link #countSuccesses countSuccesses(true)}, to the last. Every call is then counted where it ends, so the numbers
- * add up. Of many calls only some are {@linkplain Sampling timed}, unless {@linkplain #timeEveryCall asked otherwise}.
- * Safe for use by several threads.
+ * <p>Failures, retries, rejections and state changes are always counted. First-attempt successes are counted, and
+ * attempts timed, only while there is a {@linkplain #subscribe subscription} or {@link #countSuccesses} is on. Counts
+ * are exact. Durations are {@linkplain Sampling sampled} at high call rates, unless {@link #timeEveryCall} is on.
+ * Thread-safe.
  */
 public final class Metrics {
     /** What listeners are told of on this thread. */
@@ -63,8 +62,8 @@ public final class Metrics {
     }
 
     /**
-     * Tells a listener of all meters there are, of each that comes or goes, and of single values, until the subscription
-     * is closed. Has successes counted as long, if the listener {@linkplain MeterListener#wantsSuccesses wants} that.
+     * Reports existing, added and removed meters, and recorded values, to a listener until the subscription is closed.
+     * Successes are counted meanwhile if the listener {@linkplain MeterListener#wantsSuccesses wants} them.
      */
     public Subscription subscribe(MeterListener listener) {
         Subscriber own = new Subscriber(listener);
@@ -82,7 +81,10 @@ public final class Metrics {
         count();
     }
 
-    /** Has successes counted, and time measured, or no longer if nobody subscribes either. */
+    /**
+     * Enables or disables the counting of successes and the timing of attempts. Both stay enabled while a subscriber
+     * needs them.
+     */
     public synchronized void countSuccesses(boolean on) {
         asked = on;
         count();
@@ -113,7 +115,7 @@ public final class Metrics {
         return counting;
     }
 
-    /** Has every call timed while successes are counted, which costs 0.2 µs each, or only some if there are many. */
+    /** Sets whether every call is timed, at 0.2 µs each, instead of a sample. Applies while successes are counted. */
     public synchronized void timeEveryCall(boolean on) {
         timesAll = on;
         for (WeakReference<MeterSet> each : sets) {

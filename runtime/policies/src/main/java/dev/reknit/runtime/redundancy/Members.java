@@ -34,8 +34,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Instances that come and go with a list kept elsewhere, such as in DNS or in a file: what {@link
- * dev.reknit.Redundant#from()} names.
+ * Discovers the instances of a pool from an external list, such as DNS or a file. Name it in
+ * {@link dev.reknit.Redundant#from()}.
  *
  * <pre>{@code
  * private final Members<Mirror> mirrors = Members.ofHost("mirrors.internal", HttpMirror::new);
@@ -45,11 +45,11 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>An instance is created once for each name, which is also its id in the pool. If that fails, the name is left out
- * until the next refresh. An {@link AutoCloseable} instance is closed when its name has left the list and its calls have
- * ended. It gets 30 more seconds if it returns closeable results, such as connections, or if no pool has used it.
+ * until the next refresh. An {@link AutoCloseable} instance is closed when its name has left the list and its calls
+ * have ended. It gets 30 more seconds if it returns closeable results, such as connections, or if no pool has used it.
  *
- * <p>Calls wait only for the first list. It is refreshed in the background, every ten seconds by default, and up to once
- * a second while members fail. If it cannot be read, or is empty, the known instances stay. Thread-safe.
+ * <p>Calls wait only for the first list. It is refreshed in the background, every ten seconds by default, and up to
+ * once a second while members fail. If it cannot be read, or is empty, the known instances stay. Thread-safe.
  */
 public final class Members<T> implements Iterable<T>, AutoCloseable {
     private static final long MIN_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -112,11 +112,11 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     }
 
     /**
-     * Instances for what a task lists, such as what a registry of services knows.
+     * Creates members from any list of names, such as that of a service registry.
      *
-     * @param source what is read, for messages
-     * @param names gives the names; told apart by {@code equals}
-     * @param make makes the instance of a name
+     * @param source describes the list, for messages
+     * @param names returns the names, which are compared by {@code equals}
+     * @param make creates the instance for a name
      * @param every the time between refreshes
      */
     public static <K, T> Members<T> of(
@@ -128,9 +128,9 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     }
 
     /**
-     * Instances for the lines of a file in UTF-8. Empty lines, and comments from a {@code #} on, do not count.
+     * Creates one member per line of a UTF-8 file. Empty lines and {@code #} comments are ignored.
      *
-     * @param make makes the instance of a line, which has no white space around it
+     * @param make creates the instance for a trimmed line
      */
     public static <T> Members<T> ofFile(Path file, Function<String, ? extends T> make) {
         Path checked = Locations.path(file);
@@ -146,10 +146,10 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     }
 
     /**
-     * Instances for the addresses of a host in DNS. The JVM has a cache of its own: {@code networkaddress.cache.ttl}
-     * in its security properties says how long it keeps addresses, 30 seconds by default.
+     * Creates one member per DNS address of a host. The JVM caches addresses for 30 seconds by default; see the
+     * security property {@code networkaddress.cache.ttl}.
      *
-     * @param make makes the instance of an address
+     * @param make creates the instance for an address
      */
     public static <T> Members<T> ofHost(String host, Function<InetAddress, ? extends T> make) {
         return new Members<>(host, () -> sorted(InetAddress.getAllByName(host)), make, Duration.ofSeconds(10));

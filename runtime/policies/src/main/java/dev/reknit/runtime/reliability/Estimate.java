@@ -3,20 +3,20 @@ package dev.reknit.runtime.reliability;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What {@link Lifetimes} say of the future, if failures and repairs come at constant rates: failure rate λ = N/T, mean time
- * between failures T/N, mean time to repair, availability MTBF / (MTBF + MTTR), and the probability R(t) = e<sup>-λt</sup> to work for a time without a
- * failure.
+ * Reliability estimates from {@link Lifetimes}, assuming constant failure and repair rates: failure rate λ = N/T, mean
+ * time between failures T/N, mean time to repair, availability MTBF / (MTBF + MTTR), and the probability R(t) =
+ * e<sup>-λt</sup> to work for a time without a failure.
  *
- * <p>Bounds are two-sided and come from the chi-square distribution [1, 2]. Those of the availability are taken from bounds of both times, each
- * of which is wrong half as often; so they are wide rather than wrong.
+ * <p>Bounds are two-sided and come from the chi-square distribution [1, 2]. The availability bounds are conservative:
+ * they combine the bounds of both times, each at half the error probability.
  *
  * <ol>
  *   <li>NIST/SEMATECH, <cite>e-Handbook of Statistical Methods</cite>, section 8.4.5.1.
  *   <li>MIL-HDBK-338B, <cite>Electronic Reliability Design Handbook</cite>, section 8.3.2.
  * </ol>
  *
- * @param seen what was seen
- * @param confidence how likely the bounds hold the true value, between 0 and 1
+ * @param seen the observations
+ * @param confidence the confidence level, between 0 and 1
  */
 public record Estimate(Lifetimes seen, double confidence) {
     /** With fewer failures, the upper bound of a time is ten times the lower one and more. */
@@ -38,7 +38,7 @@ public record Estimate(Lifetimes seen, double confidence) {
         }
     }
 
-    /** Whether there were enough failures to tell more than the order of magnitude. */
+    /** Whether there were enough failures to estimate more than the order of magnitude. */
     public boolean isTelling() {
         return seen.failures() >= TELLING;
     }
@@ -84,7 +84,7 @@ public record Estimate(Lifetimes seen, double confidence) {
                 2 * hours / ChiSquare.quantile(out, 2 * repairs));
     }
 
-    /** The share of time that it works: 1 without failures, not a number if nobody has seen how long one lasts. */
+    /** Returns the availability: 1 without failures, and NaN if no repair time is known. */
     public Range availability() {
         double value = seen.downNanos() == 0 ? 1 : share(seen.upNanos(), seen.downNanos());
         if (seen.failures() == 0 || seen.repairs() == 0) {

@@ -4,37 +4,40 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.MethodStatus;
 import dev.reknit.runtime.States;
 import dev.reknit.runtime.metrics.Lifeline;
-import dev.reknit.runtime.view.Viewed;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * How long something worked, and how often it failed.
+ * The observed uptime, downtime and failures of a method, pool or instance.
  *
- * <p>Of an instance behind a {@link dev.reknit.Redundant} field, and of the whole pool, a failure begins with the first call that
- * fails and ends with the next that succeeds; so it is repaired when a call finds that out. The same holds for a method while
- * successes are counted; otherwise each call that fails for its caller is a failure, and times of repair are not known.
+ * <p>Of an instance behind a {@link dev.reknit.Redundant} field, and of the whole pool, a failure begins with the first
+ * call that fails and ends with the next that succeeds; so it is repaired when a call finds that out. The same holds
+ * for a method while successes are counted; otherwise each call that fails for its caller is a failure, and times of
+ * repair are not known.
  *
  * @param subject the method; the field; or the field, a slash, and the instance
  * @param failures how often it went down
  * @param upNanos how long it worked in all
  * @param repairs how often it came back
- * @param downNanos how long it was down in all, with an outage that goes on
+ * @param downNanos the total downtime, including a current outage
  * @param members of a pool: how many instances it has; else 0
  * @param needed of a pool: how many of them must work for the pool to work; else 0
  */
 public record Lifetimes(
         String subject, long failures, long upNanos, long repairs, long downNanos, int members, int needed) {
 
-    /** What has been seen in a program, and in earlier runs that a store knows of: methods, then pools, each followed by its instances. */
+    /**
+     * Returns the observations of this run, and of earlier runs that a store has recorded: methods, then pools, each
+     * followed by its instances.
+     */
     public static List<Lifetimes> of(Environment environment) {
         return LifetimeHistory.of(environment).addedTo(ofThisRun(environment, Lifeline.EVER));
     }
 
     /**
-     * What has been seen lately in this run, to the minute.
+     * Returns the recent observations of this run, with a resolution of one minute.
      *
      * @throws IllegalArgumentException unless the window is from a minute to a day
      */
@@ -69,7 +72,7 @@ public record Lifetimes(
                 subject, seen.failures(), seen.upNanos(), seen.repairs(), seen.downNanos(), members, needed);
     }
 
-    /** The same of several with one name together. */
+    /** Returns the sum of two observations of one subject. */
     public Lifetimes plus(Lifetimes other) {
         return new Lifetimes(
                 subject,
@@ -81,13 +84,13 @@ public record Lifetimes(
                 Math.max(needed, other.needed));
     }
 
-    /** Something whose failures and repairs are noted, as {@link Viewed} is for its state. */
+    /** A subject whose failures and repairs are recorded. */
     public interface Observed {
-        /** What was seen of it and its parts, as {@link Lifeline#seen} tells it. */
+        /** Returns the observations of the subject and its members; see {@link Lifeline#seen}. */
         List<Lifetimes> lifetimes(long now, long windowNanos);
     }
 
-    /** What follows from it, with bounds that hold the true value with this probability, such as 0.9. */
+    /** Returns the estimates at a confidence level, such as 0.9. */
     public Estimate estimate(double confidence) {
         return new Estimate(this, confidence);
     }

@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Estimates of several subjects side by side. Of a pool, it also tells the availability that its instances let it
- * reach if they fail independently of each other.
+ * The estimates of several subjects. For a pool, it includes the availability expected if its instances fail
+ * independently.
  *
- * @param all what was seen
- * @param confidence how likely bounds hold the true values, between 0 and 1
- * @param hours for what time the probability to work without a failure is told
+ * @param all the observations
+ * @param confidence the confidence level, between 0 and 1
+ * @param hours the period for which the probability of no failure is estimated
  */
 public record ReliabilityReport(List<Lifetimes> all, double confidence, double hours) {
     /** A table with a line for each subject. */
@@ -92,7 +92,7 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
         return text.toString();
     }
 
-    /** The same and more by subject, for {@link dev.reknit.runtime.view.Json}. What is not known, or infinite, is left out. */
+    /** Returns all estimates by subject, for JSON output. Unknown and infinite values are omitted. */
     public Map<String, Object> values() {
         Map<String, Object> bySubject = new LinkedHashMap<>();
         for (Lifetimes each : all) {

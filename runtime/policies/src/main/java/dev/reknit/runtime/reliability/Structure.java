@@ -1,6 +1,6 @@
 package dev.reknit.runtime.reliability;
 
-/** The probability that a whole works whose parts work, independently of each other, with given probabilities. */
+/** Computes the reliability of a system from the reliabilities of its independent parts. */
 public final class Structure {
     private Structure() {}
 

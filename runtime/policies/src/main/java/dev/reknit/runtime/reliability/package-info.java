@@ -1,7 +1,6 @@
 /**
- * How reliable things are, by how often they failed and how long they were down. Start reading at {@link
- * dev.reknit.runtime.reliability.Lifetimes}, which is what was seen; {@link dev.reknit.runtime.reliability.Estimate} is
- * what follows from that.
+ * Reliability statistics. Start reading at {@link dev.reknit.runtime.reliability.Lifetimes}, the observations from
+ * which an {@link dev.reknit.runtime.reliability.Estimate} is derived.
  */
 @NullMarked
 package dev.reknit.runtime.reliability;

@@ -3,13 +3,13 @@ package dev.reknit.runtime.view;
 /**
  * An atomic method.
  *
- * @param committed how many calls were kept
- * @param rolledBack how many have changed nothing
- * @param inDoubt of how many that is known only in the next process
+ * @param committed the calls that committed
+ * @param rolledBack the calls that rolled back
+ * @param inDoubt the calls whose outcome is unknown until the next start
  * @param objects how many durable objects were changed
  * @param waits how often a call had to wait for an object
- * @param timeouts how often it waited for too long
- * @param deadlocks how often calls waited for each other in a circle
+ * @param timeouts the lock timeouts
+ * @param deadlocks the deadlocks
  */
 public record AtomicView(
         String name,

@@ -10,7 +10,7 @@ import java.util.List;
  * @param members in their order; empty if the program cannot name them now
  */
 public record PoolView(String field, String strategy, List<Member> members) {
-    /** What becomes of calls to an instance. */
+    /** The health of an instance. */
     public enum State {
         /** It gets calls. */
         IN_USE,
@@ -18,7 +18,7 @@ public record PoolView(String field, String strategy, List<Member> members) {
         EJECTED,
         /** Its probes say that it is down. */
         DOWN,
-        /** The next call, or one that is going on, decides whether it is back. */
+        /** The next or current call decides whether it returns to service. */
         ON_TRIAL,
         /** It waits for its first successful probe. */
         STARTING,
@@ -31,7 +31,7 @@ public record PoolView(String field, String strategy, List<Member> members) {
      *
      * @param failures how many calls failed since the last that succeeded
      * @param ejections how often it was ejected since then
-     * @param leftMillis how long others keep away from it; 0 if it is in use
+     * @param leftMillis the remaining ejection time; 0 if it is in service
      */
     public record Member(String name, State state, int failures, int ejections, long leftMillis) {
         /** The same, but down. */

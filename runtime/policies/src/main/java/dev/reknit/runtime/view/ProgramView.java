@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * All that Reknit has in a program, at about one moment. Sorted by name, but for the members of pools. To read it costs the
- * program's calls nothing; pools ask the program for their instances, as each call does.
+ * A snapshot of the application's policies, pools and stores, sorted by name except for pool members. Taking it does
+ * not slow down calls, but reads the instance source of each pool.
  */
 public record ProgramView(
         List<GuardedView> methods,

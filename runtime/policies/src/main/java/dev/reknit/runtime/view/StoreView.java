@@ -5,14 +5,14 @@ import java.util.List;
 /**
  * A store with durable objects.
  *
- * @param where the folder, or the like
- * @param ended whether it has ended by a failure, so that nothing more is saved
+ * @param where its location
+ * @param ended whether it has failed, and rejects writes
  * @param objects that are alive
  * @param unsaved how many calls have changed an object since its last checkpoint
  * @param checkpoints how many were written
  * @param failedCheckpoints how many could not be written
  * @param longestPauseNanos the longest time that calls had to wait for a checkpoint
- * @param safePosition of the last record of the log that is safe
+ * @param safePosition the position of the last durable journal record
  */
 public record StoreView(
         String name,

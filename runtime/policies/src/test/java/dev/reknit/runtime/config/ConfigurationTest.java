@@ -155,9 +155,9 @@ class ConfigurationTest {
         retries(Mirror.class);
         String key = NAME + "$Mirror/fetch/Retry/maxRetries";
         assertThat(world.told(ConfigurationEvent.Unmatched.class))
-                .containsExactly(
-                        "Retry/maxRetries = \"5\" (system property): has no effect on " + NAME + "$Mirror.fetch, for "
-                                + key + " = \"2\" (" + world.file + ":1) is more specific; set " + key + "|");
+                .containsExactly("Retry/maxRetries = \"5\" (system property): has no effect on " + NAME
+                        + "$Mirror.fetch, because " + key + " = \"2\" (" + world.file + ":1) is more specific; set "
+                        + key + "|");
     }
 
     @Test

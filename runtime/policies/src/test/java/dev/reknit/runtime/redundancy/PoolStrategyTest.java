@@ -210,7 +210,7 @@ class PoolStrategyTest {
         service.weights.put(b, -1);
         assertThatThrownBy(() -> service.weighted.fetch("x"))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("Redundant.weight on PoolStrategyTest$Service.weighted gave -1 for b; it must return a"
+                .hasMessage("Redundant.weight on PoolStrategyTest$Service.weighted returned -1 for b; it must return a"
                         + " number of 0 or more");
     }
 

@@ -100,11 +100,11 @@ class RedundantFieldErrorsTest {
                         + " these, and be set before the field is first used");
         rejects(
                 "hole",
-                "Redundant.from = \"holes\"" + ON + "hole gave null at index 0; each must implement "
+                "Redundant.from = \"holes\"" + ON + "hole returned null at index 0; each must implement "
                         + Mirror.class.getName());
         rejects(
                 "stranger",
-                "Redundant.from = \"strangers\"" + ON + "stranger gave an instance of java.lang.Integer at index 0;"
+                "Redundant.from = \"strangers\"" + ON + "stranger returned an instance of java.lang.Integer at index 0;"
                         + " each must implement " + Mirror.class.getName());
         rejects(
                 "number",

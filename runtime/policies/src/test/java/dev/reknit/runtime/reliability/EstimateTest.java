@@ -123,7 +123,7 @@ class EstimateTest {
                         "Downloads.mirror/north         9  4.17 d  2.39 d and 7.99 d  11.1 h    90.00 %              78.66 %",
                         "Downloads.mirror/south         4  8.33 d  3.64 d and 24.4 d  2.08 d    80.00 %              88.69 %",
                         "Downloads.fetch                5  8.33 d  3.96 d and 21.1 d       -          -              88.69 %",
-                        "* Fewer than three failures: only the bounds tell something.");
+                        "* Fewer than three failures: only the bounds are meaningful.");
         assertThat(Json.of(report.values())).contains("\"hoursBetweenFailures\":{\"low\":333.8");
     }
 

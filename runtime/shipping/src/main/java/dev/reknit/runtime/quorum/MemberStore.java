@@ -4,8 +4,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a quorum needs of a plain store: numbered cells with compare-and-set, and a clock. A process that stands still in
- * one of these methods must not hold up others. Safe for use by several threads.
+ * The storage of a quorum member: numbered cells with compare-and-set, and a clock. A process that pauses in one of
+ * these methods must not block others. Must be thread-safe.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -13,14 +13,14 @@ public interface MemberStore extends AutoCloseable {
     /** Creates the folder or table, if it is missing. Nothing else does. */
     void prepare() throws IOException;
 
-    /** What a cell has, and will have after a crash; null if there is none, or no folder or table. */
+    /** Returns the durable content of a cell; null if there is none, or no folder or table. */
     byte @Nullable [] read(long cell) throws IOException;
 
     /**
-     * Changes a cell for good, if it has what is expected.
+     * Replaces a cell durably if it has the expected content.
      *
-     * @param expected null if there is to be no such cell yet
-     * @return false if it had something else
+     * @param expected null if the cell must not exist
+     * @return false if its content differed
      */
     boolean replace(long cell, byte @Nullable [] expected, byte[] next) throws IOException;
 

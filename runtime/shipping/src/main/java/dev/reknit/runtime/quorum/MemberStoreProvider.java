@@ -3,16 +3,16 @@ package dev.reknit.runtime.quorum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds members of a quorum that are no folders. Found by {@link java.util.ServiceLoader}.
+ * Opens quorum members other than folders. Found by {@link java.util.ServiceLoader}.
  *
  * @apiNote SPI, for authors of extensions.
  */
 public interface MemberStoreProvider {
-    /** Whether an address is for this one. */
+    /** Returns whether this provider supports an address. */
     boolean knows(String address);
 
     /**
-     * The store at an address, which is not asked yet.
+     * Returns the store at an address, without connecting to it.
      *
      * @param loader of the class that needs it; null for the runtime's
      * @throws IllegalArgumentException if the address cannot be used

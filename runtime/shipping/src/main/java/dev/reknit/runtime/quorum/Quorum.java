@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small values and leases in 2f+1 plain stores, folders or databases, of which f may be lost or slow. No server runs for
- * it. All operations on one name are linearizable.
+ * Keeps small values and leases by Paxos in 2f+1 folders or databases, of which f may be lost or slow. It needs no
+ * server. All operations on one name are linearizable.
  *
  * <pre>{@code
  * try (Quorum quorum = Quorum.open(List.of("/mnt/a/quorum", "/mnt/b/quorum", "jdbc:postgresql://db/shop"))) {
@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Names have 1 to 200 characters, values up to 16,384. There is room for 10,000 names, and one that was used keeps
- * its room. A method that finds no majority in time throws a {@link QuorumException}, which says what is wrong with
- * each member. Safe for use by several threads; an interrupt changes nothing.
+ * <p>Names have 1 to 200 characters, values up to 16,384. A quorum holds 10,000 names, which are never freed. A method
+ * that finds no majority in time throws a {@link QuorumException}, which says what is wrong with each member. Safe for
+ * use by several threads; interrupts are ignored.
  */
 public final class Quorum implements AutoCloseable {
-    /** For how long an operation is tried unless told. */
+    /** The default timeout of an operation. */
     public static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final String VALUE = "value ";
@@ -47,21 +47,21 @@ public final class Quorum implements AutoCloseable {
     private final Reconfiguration reconfiguration;
 
     /**
-     * A member as it is now.
+     * The status of a member.
      *
-     * @param trouble why it does not count, and what to do; null if it does
+     * @param trouble why it is unavailable, with the fix; null if it is available
      */
     public record Member(String place, @Nullable String trouble) {}
 
     /**
-     * The members as they are now.
+     * The status of all members.
      *
-     * @param works whether a majority counts
+     * @param works whether a majority is available
      * @param changing whether a change of members is not finished; repeating it finishes it
      */
     public record Status(List<Member> members, boolean works, boolean changing) {}
 
-    /** Who has a lease, in words, and with which token. */
+    /** The holder of a lease, and its fencing token. */
     public record Holder(String lease, long token, String holder) {}
 
     private Quorum(List<String> members, Duration patience, @Nullable ClassLoader loader) {
@@ -79,8 +79,8 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Founds a quorum of empty stores, all of which have to answer; opens it if they are one already. Call it when
-     * setting things up, not at each start: disks that are not mounted look empty, too.
+     * Creates a quorum from empty stores, which must all be reachable, or opens it if it exists. Call it once during
+     * setup and not at each start, because unmounted disks also look empty.
      *
      * @throws IllegalArgumentException if there are fewer than three, or an address cannot be used
      */
@@ -105,10 +105,10 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Opens a quorum that was created. Nobody is asked yet.
+     * Opens an existing quorum, without contacting its members.
      *
-     * @param members folders and urls of databases; one that answers is enough to learn who the members are today
-     * @param patience for how long an operation is tried
+     * @param members folders and database URLs; one reachable member suffices to learn the current membership
+     * @param patience the timeout of an operation
      * @param loader where drivers are found; null for the runtime's
      * @throws IllegalArgumentException if an address cannot be used
      */
@@ -172,7 +172,7 @@ public final class Quorum implements AutoCloseable {
                 this, new LeaseRegisters(proposer, rounds.clock(), SharedFiles.thisProcess(), length.toMillis()));
     }
 
-    /** Who has which lease now. */
+    /** Returns the current holders of leases. */
     public List<Holder> holders() {
         List<Holder> holders = new ArrayList<>();
         for (String each : await(proposer.names())) {
@@ -240,13 +240,13 @@ public final class Quorum implements AutoCloseable {
         }
     }
 
-    /** Lets go of connections. Leases that were not given back run out. */
+    /** Closes the connections. Unreleased leases expire. */
     @Override
     public void close() {
         network.close();
     }
 
-    /** The places that it was opened with, without passwords, with commas between. */
+    /** Returns the comma-separated addresses that it was opened with, without passwords. */
     @Override
     public String toString() {
         return String.join(",", seeds);

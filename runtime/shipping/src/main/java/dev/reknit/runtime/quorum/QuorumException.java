@@ -1,6 +1,8 @@
 package dev.reknit.runtime.quorum;
 
-/** A quorum could not do what it was asked. A change that ends so may have been made, or be made yet: read the value. */
+/**
+ * Thrown when a quorum operation fails. A failed change may have taken effect, or still take effect: read the value.
+ */
 public final class QuorumException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

@@ -19,8 +19,8 @@ public interface Site extends AutoCloseable {
     default void prepare() throws IOException {}
 
     /**
-     * Creates an object, as a whole or not at all, so that it is there after a crash. What a failed attempt leaves
-     * behind has a name that begins with this one and ends with {@code .tmp}.
+     * Creates an object atomically and durably. A failed attempt may leave an object whose name begins with this one
+     * and ends with {@code .tmp}.
      *
      * @return false if there is one of that name, which stays as it is
      */

@@ -1,6 +1,6 @@
 /**
- * Keeps a copy of a store at another place, which can take over. Start reading at {@code Shipper} for the first place,
- * at {@link dev.reknit.runtime.shipping.Standby} for the second, and at {@code Terms} for what keeps them apart.
+ * Log shipping to a standby site, and takeover. Start reading at {@code Shipper} for the primary, at
+ * {@link dev.reknit.runtime.shipping.Standby} for the standby, and at {@code Terms} for fencing.
  */
 @NullMarked
 package dev.reknit.runtime.shipping;

@@ -24,18 +24,21 @@ public interface DataFile extends AutoCloseable {
     int read(long position, ByteBuffer into) throws IOException;
 
     /**
-     * Returns when all that was written is there after a crash, too. After an exception nothing is known about what
-     * was written since the last success, and forcing again would not tell: an operating system may have dropped it and
-     * report success (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
+     * Fsyncs the file. After an exception, the state of all writes since the last success is unknown, and a retry does
+     * not help: the operating system may have dropped them and report success (Rebello et al., "Can Applications
+     * Recover from fsync Failures?", USENIX ATC 2020).
      */
     void force() throws IOException;
 
-    /** The same. If some microseconds are left to do when the disk has answered, {@code ending} is run before them; they may still fail. */
+    /**
+     * Fsyncs the file. If a few microseconds of work remain after the disk has answered, {@code ending} runs before
+     * that work, which may still fail.
+     */
     default void force(Runnable ending) throws IOException {
         force();
     }
 
-    /** Cuts off what is behind {@code size} bytes; nothing happens to a file that is shorter. */
+    /** Truncates the file to {@code size} bytes; a shorter file is unchanged. */
     void truncate(long size) throws IOException;
 
     long size() throws IOException;

@@ -20,9 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * A folder on a disk, held by a lock that is known to other processes and within this one. On POSIX systems, what it
- * creates can be read by the owner only. Works on local file systems; on those of a network, the lock and {@link #sync} are
- * as good as the network's.
+ * A folder on a disk, locked against other processes and other openers in this one. On POSIX systems, only the owner
+ * can read its files. On a network file system, the lock and {@link #sync} are only as reliable as that file system.
  */
 public final class DiskFolder implements Folder {
     private static final boolean POSIX =

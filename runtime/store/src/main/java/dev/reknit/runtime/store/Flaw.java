@@ -1,19 +1,19 @@
 package dev.reknit.runtime.store;
 
 /**
- * Something in a file that is not as it should be.
+ * A defect in a file.
  *
  * @param file the name of the file
  * @param offset where in it, in bytes
  * @param kind whether a crash explains it
- * @param text what is there, as the end of a sentence without its full stop
+ * @param text its description, without a full stop
  */
 public record Flaw(String file, long offset, Kind kind, String text) {
     /** Whether a crash explains a flaw. */
     public enum Kind {
-        /** The end of what was being written when a process or machine stopped. Nobody was told that it was safe. */
+        /** A torn write at the time of a crash. It was never acknowledged as durable. */
         TORN,
-        /** Something that was safe, or may have been, is gone. */
+        /** Data that was or may have been durable is lost. */
         DAMAGED
     }
 
@@ -21,7 +21,7 @@ public record Flaw(String file, long offset, Kind kind, String text) {
         return new Flaw(file, offset, Kind.TORN, text);
     }
 
-    /** One that no crash explains. */
+    /** Creates a flaw that a crash cannot explain. */
     public static Flaw damaged(String file, long offset, String text) {
         return new Flaw(file, offset, Kind.DAMAGED, text);
     }

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The folder of one store: flat, and held exclusively from its opening to its {@linkplain #close() closing}. Everything that
- * a store does to files goes through here, so that tests can put in its place one that loses what a crash may lose.
+ * The folder of one store: flat, and held exclusively from its opening to its {@linkplain #close() closing}. All file
+ * operations of a store use this interface, so that tests can simulate crashes.
  *
- * <p>What is promised is what POSIX promises and no more: the bytes of a file are safe after {@link DataFile#force}; that it
- * has its name, after {@link #sync}. Until then a crash may lose any part of either, in any order.
+ * <p>It gives only the guarantees of POSIX: a file's contents are durable after {@link DataFile#force}, and its name
+ * after {@link #sync}. Until then, a crash may lose any part of either, in any order.
  *
- * <p>Safe for use by several threads. An interrupt of the calling thread changes nothing. {@code toString} says where the
- * folder is, for messages.
+ * <p>Safe for use by several threads. An interrupt of the calling thread changes nothing. {@code toString} says where
+ * the folder is, for messages.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -31,7 +31,7 @@ public interface Folder extends AutoCloseable {
      */
     DataFile open(String name) throws IOException;
 
-    /** Gives a file another name, at once for every observer; a file that had that name is gone. */
+    /** Renames a file atomically, replacing any file with the new name. */
     void rename(String from, String to) throws IOException;
 
     /**
@@ -41,13 +41,13 @@ public interface Folder extends AutoCloseable {
      */
     void delete(String name) throws IOException;
 
-    /** The names of all files, sorted; a list of the caller's own. */
+    /** Returns a new, sorted list of the file names. */
     List<String> list() throws IOException;
 
-    /** Returns when all files that were created, renamed and deleted are so after a crash, too. */
+    /** Fsyncs the folder, which makes all creations, renames and deletions durable. */
     void sync() throws IOException;
 
-    /** Lets another opener in. Files that are still open are not closed by it. */
+    /** Releases the lock. Does not close open files. */
     @Override
     void close() throws IOException;
 }

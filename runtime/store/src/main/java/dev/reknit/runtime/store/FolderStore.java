@@ -27,7 +27,7 @@ public final class FolderStore implements Store {
     }
 
     /**
-     * Opens the store in a folder of the disk, or begins one there.
+     * Opens or creates the store in a folder.
      *
      * @throws StoreLockedException if it is open already, in this or another process, which the message names
      * @throws StoreCorruptException if there is damage that no crash explains; nothing has been changed
@@ -38,7 +38,7 @@ public final class FolderStore implements Store {
     }
 
     /**
-     * Opens the store in a folder, or begins one there. As {@link #open(Path, FolderStoreSettings)}.
+     * Opens or creates the store in a folder. As {@link #open(Path, FolderStoreSettings)}.
      *
      * @param folder belongs to the store from now on, which closes it with itself, or if it cannot be opened
      */
@@ -202,7 +202,7 @@ public final class FolderStore implements Store {
         return log.failure();
     }
 
-    /** What was cut off from the end of the log when the store was opened; null if nothing was. */
+    /** Returns the torn write that was truncated when the store was opened; null if there was none. */
     public @Nullable Flaw torn() {
         return log.torn();
     }

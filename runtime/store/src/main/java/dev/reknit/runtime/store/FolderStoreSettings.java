@@ -5,10 +5,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link FolderStore} works.
+ * The settings of a {@link FolderStore}.
  *
- * @param log how its log uses the disk
- * @param keys what it is encrypted with; null for not at all
+ * @param log the journal settings
+ * @param keys the encryption keys; null for no encryption
  * @param compression whether the records of snapshots are compressed, where that makes them smaller
  */
 public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, boolean compression) {
@@ -20,13 +20,13 @@ public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, b
     private static final String SEGMENT = "segmentBytes";
     private static final String DELAY = "groupDelay";
 
-    /** The words behind {@code reknit.store.<name>.} that {@link #of} reads. */
+    /** The properties under {@code reknit.store.<name>.} that {@link #of} reads. */
     public static final Set<String> WORDS = Set.of(ENCRYPTION, COMPRESSION, SEGMENT, DELAY);
 
     private static final int LEAST_SEGMENT = 64 << 10;
 
     /**
-     * What is configured for a store, wherever its folder is.
+     * Reads the settings from a store's configuration.
      *
      * @throws IllegalArgumentException if a setting is not allowed
      */
@@ -66,17 +66,17 @@ public record FolderStoreSettings(LogSettings log, @Nullable KeyProvider keys, b
                                 + " KeyProvider that is listed in META-INF/services"));
     }
 
-    /** The same with another log. */
+    /** Returns a copy with other journal settings. */
     public FolderStoreSettings withLog(LogSettings other) {
         return new FolderStoreSettings(other, keys, compression);
     }
 
-    /** The same, encrypted with what is written from now on. */
+    /** Returns a copy that encrypts new files with these keys. */
     public FolderStoreSettings withKeys(KeyProvider provider) {
         return new FolderStoreSettings(log, provider, compression);
     }
 
-    /** The same with compression or without; what was written is read in either case. */
+    /** Returns a copy with compression on or off. Existing files are readable either way. */
     public FolderStoreSettings withCompression(boolean compressed) {
         return new FolderStoreSettings(log, keys, compressed);
     }

@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that leaves to another one all that a subclass does not do itself.
+ * A store that delegates every method that a subclass does not override.
  *
  * @apiNote SPI, for authors of extensions.
  */
 public abstract class ForwardingStore implements Store {
-    /** The other one. */
+    /** The delegate. */
     protected final Store store;
 
-    /** Stands before a store, and closes it with itself. */
+    /** Wraps a store, which is closed with this one. */
     protected ForwardingStore(Store store) {
         this.store = store;
     }

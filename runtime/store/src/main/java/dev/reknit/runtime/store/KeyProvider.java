@@ -4,13 +4,13 @@ import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the keys of an encrypted store come from. What is written is encrypted with the current key; what was written with an
- * earlier one can be read as long as that is known. {@link KeyRing} comes with the runtime; another is found by {@link
- * java.util.ServiceLoader}, has a public constructor without parameters, and is chosen by the name of its class: {@code
- * reknit.store.<name>.encryption=com.acme.VaultKeys}.
+ * Supplies the keys of an encrypted store. New files use the current key; older files stay readable while their key is
+ * available. {@link KeyRing} comes with the runtime; another is found by {@link java.util.ServiceLoader}, has a public
+ * constructor without parameters, and is chosen by the name of its class:
+ * {@code reknit.store.<name>.encryption=com.acme.VaultKeys}.
  *
- * <p>Asked whenever a file of the store is begun or opened, by several threads. What it throws while the log goes on to a new
- * file ends the store. {@code toString} says where the keys are from, for messages; never what they are.
+ * <p>Called from several threads, whenever a file is created or opened. An exception while the journal starts a new
+ * segment fails the store. {@code toString} describes the source for messages, and must not reveal keys.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -19,7 +19,7 @@ public interface KeyProvider {
     String currentId();
 
     /**
-     * A key: a secret of 32 bytes, or one that is kept elsewhere and that HMAC-SHA256 can be computed with.
+     * Returns a key: a 32-byte secret, or a handle to an external key that supports HMAC-SHA256.
      *
      * @return null if there is none of that id
      */

@@ -18,8 +18,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys from a text: lines {@code id = key}, the key 32 bytes in Base64 as {@code openssl rand -base64 32} gives them. Instead of by
- * lines, entries can be parted by commas. The last one is the current key. A line that begins with {@code #} is a comment. Immutable.
+ * Keys parsed from lines {@code id = key}, the key 32 bytes in Base64 as {@code openssl rand -base64 32} gives them.
+ * Commas can separate the entries too. The last one is the current key. A line that begins with {@code #} is a comment.
+ * Immutable.
  */
 public final class KeyRing implements KeyProvider {
     private static final int KEY_BYTES = 32;
@@ -47,7 +48,8 @@ public final class KeyRing implements KeyProvider {
     }
 
     /**
-     * The keys in a file that others have no access to. If root owns it, its group may read it: so Kubernetes mounts a secret for a process that is not root.
+     * Loads the keys from a file that only its owner can access. If root owns it, its group may read it too, which is
+     * how Kubernetes mounts a secret for a non-root process.
      *
      * @throws StoreException if it cannot be read, if others have access to it, or if it does not have the form above
      */

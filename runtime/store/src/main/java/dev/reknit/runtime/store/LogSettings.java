@@ -4,13 +4,13 @@ import dev.reknit.Durability;
 import java.time.Duration;
 
 /**
- * How a log uses its disk.
+ * The settings of a journal.
  *
- * @param segmentBytes the size of a segment, 512 to 268,435,456, a multiple of 8; a record with its header of 24 bytes has to fit in
- *     one behind the segment's header of 64
+ * @param segmentBytes the size of a segment, 512 to 268,435,456, a multiple of 8; a record with its header of 24 bytes
+ *     has to fit in one behind the segment's header of 64
  * @param batchBytes how many bytes may wait to be written before appending waits, too; 64 to 268,435,456
- * @param groupDelay how long a record of {@link Durability#GROUP} waits at most for those who came last time, 0 s to 1 min
- * @param asyncDelay how long a record of {@link Durability#ASYNC} waits to be forced, 0 s to 1 min
+ * @param groupDelay how long a record of {@link Durability#GROUP} waits at most for concurrent calls, 0 s to 1 min
+ * @param asyncDelay how long a record of {@link Durability#ASYNC} waits to be fsynced, 0 s to 1 min
  */
 public record LogSettings(int segmentBytes, int batchBytes, Duration groupDelay, Duration asyncDelay) {
     private static final int LEAST_SEGMENT = 512;
@@ -46,27 +46,27 @@ public record LogSettings(int segmentBytes, int batchBytes, Duration groupDelay,
         }
     }
 
-    /** The same with segments of another size. */
+    /** Returns a copy with segments of another size. */
     public LogSettings withSegmentBytes(int bytes) {
         return new LogSettings(bytes, batchBytes, groupDelay, asyncDelay);
     }
 
-    /** The same with another bound on what waits to be written. */
+    /** Returns a copy with another batch size. */
     public LogSettings withBatchBytes(int bytes) {
         return new LogSettings(segmentBytes, bytes, groupDelay, asyncDelay);
     }
 
-    /** The same with another delay of {@link Durability#GROUP}. */
+    /** Returns a copy with another delay of {@link Durability#GROUP}. */
     public LogSettings withGroupDelay(Duration delay) {
         return new LogSettings(segmentBytes, batchBytes, delay, asyncDelay);
     }
 
-    /** The same with another delay of {@link Durability#ASYNC}. */
+    /** Returns a copy with another delay of {@link Durability#ASYNC}. */
     public LogSettings withAsyncDelay(Duration delay) {
         return new LogSettings(segmentBytes, batchBytes, groupDelay, delay);
     }
 
-    /** The most data that a record can have, in bytes. */
+    /** Returns the maximum size of a record's data, in bytes. */
     public int maxRecordBytes() {
         return segmentBytes - FileHeader.BYTES - Frame.HEADER;
     }

@@ -4,17 +4,17 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what is to be left of records of a log. May be asked several times about one, and has to say the same.
+ * Decides which journal records are erased or replaced. It may see a record several times, and must be deterministic.
  *
  * @apiNote SPI, for authors of extensions.
  */
 @FunctionalInterface
 public interface RecordEraser {
     /**
-     * Says it of one record.
+     * Decides on one record.
      *
-     * @param data good until this returns
-     * @return null if the record is to stay as it is; else what is to stand in its place, empty for nothing
+     * @param data valid until this method returns
+     * @return null to keep the record; otherwise its replacement, or an empty buffer to erase it
      */
     @Nullable
     ByteBuffer remains(long position, int type, ByteBuffer data);

@@ -10,10 +10,9 @@ import java.nio.ByteBuffer;
 @FunctionalInterface
 public interface RecordWriter {
     /**
-     * Puts the data, by relative puts only, at the buffer's position and never before it. Other appending threads wait
-     * meanwhile, so it should only encode. It does not look whether there is room: when a put throws {@link
-     * java.nio.BufferOverflowException}, which is to be passed on, it is called again with a larger buffer. The order of bytes is
-     * big-endian unless it is changed.
+     * Writes the data with relative puts, never before the buffer's position. Other appending threads wait meanwhile,
+     * so it should only encode. It need not check the capacity: let {@link java.nio.BufferOverflowException} propagate,
+     * and it is called again with a larger buffer. The default byte order is big-endian.
      */
     void writeTo(ByteBuffer buffer);
 }

@@ -3,12 +3,12 @@ package dev.reknit.runtime.store;
 import java.time.Instant;
 
 /**
- * A snapshot that is in its store.
+ * A stored snapshot.
  *
  * @param number rises from one snapshot to the next, from 1
- * @param position the last record of the log whose effect is in it; 0 for none
+ * @param position the last journal record that it covers; 0 for none
  * @param created when its writing began
- * @param bytes how much room it takes
+ * @param bytes its size
  * @apiNote SPI, for authors of extensions.
  */
 public record Snapshot(long number, long position, Instant created, long bytes) {

@@ -1,7 +1,7 @@
 package dev.reknit.runtime.store;
 
 /**
- * Takes the records of one snapshot. For one thread.
+ * Receives the records of one snapshot. Not thread-safe.
  *
  * @apiNote SPI, for authors of extensions.
  */

@@ -7,6 +7,9 @@ package dev.reknit.runtime.store;
  */
 @FunctionalInterface
 public interface SnapshotWriter {
-    /** Adds the records of the snapshot, on the thread that asked for it. What it throws reaches that thread, and there is no snapshot. */
+    /**
+     * Adds the records of the snapshot, on the calling thread. An exception reaches the caller, and no snapshot is
+     * created.
+     */
     void writeTo(SnapshotOutput output);
 }

@@ -5,34 +5,36 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the state of durable objects is kept: a log of records, and snapshots that make the older part of the log needless. What it
- * means is the business of those who write it. An implementation passes the contract test of {@code reknit-testkit}; the one that
- * comes with the runtime is {@link FolderStore}.
+ * The storage of durable objects: a journal (write-ahead log) of opaque records, and snapshots that supersede its older
+ * part. An implementation must pass the contract tests of {@code reknit-testkit}. The built-in one is
+ * {@link FolderStore}.
  *
- * <p><b>The log.</b> Records are numbered by their positions, which begin at 1 and rise; some numbers may be left out. What was acknowledged is
- * there after a crash; what is there after a crash is a beginning of what was appended.
+ * <p><b>Journal.</b> Positions start at 1 and increase, possibly with gaps. After a crash, the journal is a prefix of
+ * the appended records that includes every acknowledged one.
  *
- * <p><b>Snapshots.</b> Each is there as a whole or not at all. It tells all that the log tells up to its position. Which are deleted, and
- * which part of the log, is decided by those who use the store.
+ * <p><b>Snapshots.</b> A snapshot is written atomically, and covers the journal up to its position. The store's user
+ * decides when to delete snapshots and prune the journal.
  *
- * <p><b>Failure.</b> A store that cannot write its log ends: nothing is tried again, since nobody knows what has been written. It can
- * still be read. Opened anew, it has all that was acknowledged. A snapshot that cannot be written ends nothing.
+ * <p><b>Failure.</b> If a journal write fails, the store fails and rejects further writes, because the state on disk is
+ * unknown. It stays readable, and has all acknowledged records when it is reopened. A failed snapshot does not fail the
+ * store.
  *
- * <p>Safe for use by several threads. An interrupt changes nothing: a thread that waits goes on waiting, with its interrupt kept.
- * {@code toString} says where the store is, for messages.
+ * <p>Thread-safe. Waits are uninterruptible, and preserve the interrupt flag. {@code toString} returns the location,
+ * for messages.
  *
  * @apiNote SPI, for authors of extensions.
  */
 public interface Store extends AutoCloseable {
     /**
-     * Appends a record to the log, and unless it is {@link Durability#ASYNC}, waits until it is safe.
+     * Appends a record to the journal, and unless it is {@link Durability#ASYNC}, waits until it is durable.
      *
      * @param type of the record, for the reader, 1 to 254
      * @param data writes the record's data; what it throws reaches the caller, and nothing is appended
      * @return the record's position
-     * @throws IllegalArgumentException if the type is out of range or the data is longer than {@link #maxRecordBytes}; nothing is
-     *     appended
-     * @throws StoreFailedException if the store has ended; whether the record will be there is unknown if it was appended
+     * @throws IllegalArgumentException if the type is out of range or the data is longer than {@link #maxRecordBytes};
+     *     nothing is appended
+     * @throws StoreFailedException if the store has failed; a record that was already appended may or may not be
+     *     durable
      * @throws StoreException if the store is closed
      */
     long append(int type, RecordWriter data, Durability durability);
@@ -43,17 +45,19 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * Waits until a record is safe.
+     * Waits until a record is durable.
      *
-     * @param position one that {@link #append} has returned; 0 is always safe
-     * @param durability how soon it is made so, as if it had been appended with that; with {@link Durability#ASYNC}, whenever that
-     *     happens anyway
+     * @param position one that {@link #append} has returned; 0 is always durable
+     * @param durability the urgency of the fsync, as for {@link #append}; {@link Durability#ASYNC} waits for the next
+     *     regular one
      * @throws IllegalArgumentException if nothing has been appended there
-     * @throws StoreFailedException if the store has ended before
+     * @throws StoreFailedException if the store fails first
      */
     void awaitDurable(long position, Durability durability);
 
-    /** Begins to make a record safe, if that was put off, for somebody who has something else to do before {@link #awaitDurable}. Never waits or fails. */
+    /**
+     * Starts a deferred fsync early, for a caller that will call {@link #awaitDurable} later. Never blocks or fails.
+     */
     default void hasten(long position) {}
 
     /**
@@ -66,17 +70,17 @@ public interface Store extends AutoCloseable {
         return null;
     }
 
-    /** The position of the last record that is safe; 0 if there is none. All before it are safe, too. */
+    /** Returns the position up to which all records are durable; 0 if there is none. */
     long durable();
 
     /** The first position that can be read, if there is a record. */
     long first();
 
-    /** The most data that a record of the log can have, in bytes. */
+    /** Returns the maximum size of a record's data, in bytes. */
     int maxRecordBytes();
 
     /**
-     * Reads the records of the log that are safe when it is called.
+     * Reads the journal records that are durable at the time of the call.
      *
      * @param from the first position, {@link #first} or later
      * @throws IllegalArgumentException if the record has been pruned
@@ -86,17 +90,18 @@ public interface Store extends AutoCloseable {
     void read(long from, RecordReader reader);
 
     /**
-     * Writes a snapshot, once the log is safe up to its position. One is written at a time.
+     * Writes a snapshot, once the journal is durable up to its position. One is written at a time.
      *
-     * @param position the last record of the log whose effect is in it; 0 for none
-     * @return the snapshot, which is safe
-     * @throws StoreFailedException if the store has ended, so that the snapshot could tell of records that the log has not
-     * @throws StoreException if it cannot be written; the log and the other snapshots are as they were
+     * @param position the last journal record that it covers; 0 for none
+     * @return the durable snapshot
+     * @throws StoreFailedException if the store has failed, because the snapshot could cover records that the journal
+     *     lacks
+     * @throws StoreException if it cannot be written; the journal and the other snapshots are intact
      */
     Snapshot writeSnapshot(long position, SnapshotWriter writer);
 
     /**
-     * The snapshots that are there, oldest first, without looking into them: one of them may be damaged.
+     * Lists the snapshots, oldest first, without checking them for damage.
      *
      * @throws StoreException if they cannot be listed
      */
@@ -129,15 +134,15 @@ public interface Store extends AutoCloseable {
     void deleteSnapshot(Snapshot snapshot);
 
     /**
-     * Gives up the records of the log before a position, as far as that is cheap: some of them may stay, the oldest go first.
+     * Deletes journal records before a position, oldest first. Records that are expensive to delete may remain.
      *
-     * @throws StoreException if they cannot be deleted; the log works on
+     * @throws StoreException if they cannot be deleted; the journal stays usable
      */
     void prune(long before);
 
     /**
-     * Erases records of the log that are safe when it is called: when it returns, nothing of them is in any file, also after a crash. Those before them
-     * are erased before. Their positions are left out from then on. Snapshots that were deleted before are gone as well.
+     * Erases selected durable records from all files, oldest first and durably. Their positions become gaps. Earlier
+     * deletions of snapshots become durable too.
      *
      * @param eraser is asked about each record
      * @throws StoreException if it cannot be done, or the store has no way to do it; some may be erased by then
@@ -146,7 +151,7 @@ public interface Store extends AutoCloseable {
         throw new StoreException("The store in " + this + " cannot erase records of its journal.", null);
     }
 
-    /** The names of files of which nobody can tell what they hold, such as those that a repair has set aside. */
+    /** Returns the names of files with unknown content, such as those that a repair has quarantined. */
     default List<String> unreadable() {
         return List.of();
     }
@@ -156,12 +161,15 @@ public interface Store extends AutoCloseable {
         return null;
     }
 
-    /** Whether its log is kept for a copy elsewhere. Then the log has to tell all that snapshots tell, since these may come and go between two copies. */
+    /**
+     * Returns whether the journal is archived elsewhere. It must then contain every change, because snapshots may be
+     * written and pruned between two copies.
+     */
     default boolean isArchived() {
         return false;
     }
 
-    /** Why the store has ended; null if it works, or was closed. */
+    /** Returns why the store has failed; null if it works, or was closed. */
     @Nullable
     StoreFailedException failure();
 
@@ -188,15 +196,18 @@ public interface Store extends AutoCloseable {
         }
     }
 
-    /** Whether it is the copy of a store that is written elsewhere: its objects are read, and do nothing by themselves. */
+    /** Returns whether this is a read-only standby, whose objects run no background work. */
     default boolean isStandby() {
         return false;
     }
 
-    /** The program ends, and its last checkpoints are written. The store stays open, for calls may go on until the process is gone. */
+    /**
+     * Signals that the application is shutting down and its last checkpoints are written. The store stays open, because
+     * calls may continue until the process exits.
+     */
     default void end() {}
 
-    /** Makes safe what was appended, and ends the store; does nothing the second time, or if it has failed. */
+    /** Makes the appended records durable, and closes the store. Does nothing if it is closed or has failed. */
     @Override
     void close();
 }

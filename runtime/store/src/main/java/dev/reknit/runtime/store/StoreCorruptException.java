@@ -1,8 +1,8 @@
 package dev.reknit.runtime.store;
 
 /**
- * What is on the disk is not what was written there, and no crash explains it. Nothing has been changed. The message names the
- * file, the place in it and the command that repairs.
+ * Thrown for corruption that a crash cannot explain. Nothing has been changed. The message names the file, the offset
+ * and the repair command.
  */
 public final class StoreCorruptException extends StoreException {
     private static final long serialVersionUID = 1;

@@ -4,7 +4,7 @@ import dev.reknit.FaultToleranceException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What a store could not do, and what to do about it. */
+/** Thrown when a store operation fails. The message includes the fix. */
 public class StoreException extends FaultToleranceException {
     private static final long serialVersionUID = 1;
 
@@ -18,9 +18,9 @@ public class StoreException extends FaultToleranceException {
     }
 
     /**
-     * What an error of the operating system has prevented, and what somebody can do about it.
+     * Wraps an I/O error, and adds advice for it.
      *
-     * @param what as the beginning of a sentence
+     * @param what the failed operation, as the beginning of a sentence
      */
     public static StoreException on(String what, IOException cause) {
         return new StoreException(what + ": " + Advice.on(cause) + ".", cause);

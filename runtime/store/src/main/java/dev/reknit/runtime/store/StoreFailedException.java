@@ -3,8 +3,8 @@ package dev.reknit.runtime.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store has ended because a write or a force failed. What was acknowledged before is safe; of what was not, any beginning may be.
- * It stays so until the store is opened anew.
+ * Thrown after a write or an fsync has failed. The store rejects writes until it is reopened. Acknowledged records are
+ * durable; any prefix of the others may be too.
  */
 public final class StoreFailedException extends StoreException {
     private static final long serialVersionUID = 1;
@@ -12,7 +12,7 @@ public final class StoreFailedException extends StoreException {
     /**
      * Creates the exception.
      *
-     * @param message what failed, up to where all is safe, and what to do about it
+     * @param message the failure, the last durable position, and the fix
      */
     public StoreFailedException(String message, @Nullable Throwable cause) {
         super(message, cause);

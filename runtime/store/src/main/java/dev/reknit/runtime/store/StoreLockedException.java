@@ -1,6 +1,6 @@
 package dev.reknit.runtime.store;
 
-/** The folder of a store is open already, and only one may have it open. */
+/** Thrown when a store is already open, in this or another process. */
 public final class StoreLockedException extends StoreException {
     private static final long serialVersionUID = 1;
 
@@ -15,7 +15,7 @@ public final class StoreLockedException extends StoreException {
      * Creates the exception.
      *
      * @param folder where the store is
-     * @param holder who has it open, in words
+     * @param holder a description of the holder
      */
     public StoreLockedException(String folder, String holder) {
         super(
@@ -42,7 +42,7 @@ public final class StoreLockedException extends StoreException {
         this.holder = there.holder;
     }
 
-    /** Who has it open, in words: process, host, and since when. */
+    /** Describes the holder: its process, host and start time. */
     public String holder() {
         return holder;
     }

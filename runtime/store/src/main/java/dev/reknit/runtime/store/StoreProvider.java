@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public interface StoreProvider {
-    /** What {@code reknit.store.<name>.type} says to mean this one; {@code folder} is taken. */
+    /** Returns the value of {@code reknit.store.<name>.type} that selects this provider; {@code folder} is reserved. */
     String type();
 
-    /** The words behind {@code reknit.store.<name>.} that it knows; {@code type} and {@code onFailure} are not its business. */
+    /**
+     * Returns the supported properties under {@code reknit.store.<name>.}, other than {@code type} and
+     * {@code onFailure}.
+     */
     Set<String> words();
 
     /**
@@ -49,8 +52,7 @@ public interface StoreProvider {
     }
 
     /**
-     * Opens a store that cannot be written as it is, to be read only: it has ended, and says why. Asked only where its objects may
-     * go on in memory.
+     * Opens an unwritable store read-only, in the failed state. Called only with {@code onFailure = memory}.
      *
      * @param why it cannot be written; thrown if it cannot be read either
      */

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is configured for one store, by the last words of the keys: {@code folder} for {@code reknit.store.<name>.folder}. Each
- * method takes a word and what holds if nothing is set, and throws {@link SettingException} if what is set is not allowed. Immutable.
+ * The configuration of one store, by property: {@code folder} for {@code reknit.store.<name>.folder}. Each getter takes
+ * a property and its default, and throws {@link SettingException} for an invalid value. Immutable.
  *
  * @apiNote SPI, for authors of extensions.
  */
@@ -38,19 +38,22 @@ public final class StoreSettings {
         this.settings = Map.copyOf(configuration.named(PREFIX + name + "." + part, words, loader));
     }
 
-    /** What is configured for something that belongs to the store: {@code reknit.store.<name>.<part>.<word>}. */
+    /** Returns a group of properties: {@code reknit.store.<name>.<part>.<property>}. */
     public StoreSettings part(String part, Set<String> words) {
         return new StoreSettings(name, part + ".", words, loader, configuration);
     }
 
-    /** One text of a part whose other words are not the business of the caller, such as {@code backup.to}; empty if it is not set. */
+    /**
+     * Returns one property of a group, such as {@code backup.to}, without validating the others; empty if it is not
+     * set.
+     */
     public String textOfPart(String key) {
         Setting setting =
                 configuration.named(PREFIX, Set.of(name + "." + key), loader).get(name + "." + key);
         return setting == null ? "" : setting.value().strip();
     }
 
-    /** That of the class that asked for the store; null for none. */
+    /** Returns the class loader of the class that requested the store, or null. */
     public @Nullable ClassLoader loader() {
         return loader;
     }
@@ -74,7 +77,7 @@ public final class StoreSettings {
         return settings.containsKey(alias) && !settings.containsKey(word) ? alias : word;
     }
 
-    /** A text, without blanks around it. */
+    /** Returns a trimmed string. */
     public String text(String word, String otherwise) {
         Setting setting = settings.get(word);
         return setting == null ? otherwise : setting.value().strip();
@@ -110,13 +113,13 @@ public final class StoreSettings {
         }
     }
 
-    /** Whether something is switched on. */
+    /** Returns a boolean. */
     public boolean flag(String word, boolean otherwise) {
         Setting setting = settings.get(word);
         return setting == null ? otherwise : Values.flag(setting);
     }
 
-    /** A whole number in a range. */
+    /** Returns an integer within a range. */
     public int number(String word, int least, int most, int otherwise) {
         Setting setting = settings.get(word);
         return setting == null ? otherwise : Values.number(setting, least, most);
@@ -134,20 +137,20 @@ public final class StoreSettings {
         return Long.parseLong(text);
     }
 
-    /** A duration. */
+    /** Returns a duration. */
     public Duration duration(String word, Duration otherwise) {
         Setting setting = settings.get(word);
         return setting == null ? otherwise : Values.duration(setting);
     }
 
-    /** One of the constants of a type. */
+    /** Returns an enum constant. */
     public <E extends Enum<E>> E choice(String word, E otherwise) {
         Setting setting = settings.get(word);
         return setting == null ? otherwise : Values.choice(setting, otherwise.getDeclaringClass());
     }
 
     /**
-     * What to throw when something that is set is refused for a reason of the store's own.
+     * Creates the exception for a value that the provider rejects.
      *
      * @param reason what is wrong with it, and what is allowed
      */

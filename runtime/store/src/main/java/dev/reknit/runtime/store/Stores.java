@@ -24,9 +24,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores of an environment, by name. One is opened when it is first asked for, as {@code reknit.store.<name>.…} says ({@code
- * docs/configuration.md}), unless one was bound to the name; what is configured later has no effect on it. Those of the program are there
- * until its process is gone. Safe for use by several threads.
+ * The stores of an environment, by name. Unless a store was bound to the name, it is opened on first use from
+ * {@code reknit.store.<name>.…} ({@code docs/configuration.md}). Later configuration changes do not affect it. The
+ * application's stores stay open until shutdown. Thread-safe.
  */
 public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** The name of the store that is used where none is named. */
@@ -72,11 +72,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * The store of a name. One that has ended stays what it is.
+     * Returns the store with a name, opening it if necessary. A failed store is not reopened.
      *
      * @param loader whose {@code reknit.properties} counts, too, if this opens the store
-     * @throws IllegalArgumentException if what is configured for it is not allowed
-     * @throws StoreException if it cannot be opened; asking again tries again
+     * @throws IllegalArgumentException if its configuration is invalid
+     * @throws StoreException if it cannot be opened; the next call tries again
      */
     public synchronized Store named(String name, @Nullable ClassLoader loader) {
         Store known = open.get(name);
@@ -320,7 +320,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     private static Set<String> words(Map<String, StoreProvider> providers) {
-        TreeSet<String> words = new TreeSet<>(List.of(TYPE, ON_FAILURE, SKIP_ENTRIES, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
+        TreeSet<String> words = new TreeSet<>(
+                List.of(TYPE, ON_FAILURE, SKIP_ENTRIES, GIVE_UP, "maxLogBytes", "cacheBytes", "cacheIdle"));
         providers.values().forEach(each -> words.addAll(each.words()));
         return words;
     }
@@ -409,7 +410,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         atEnd.add(task);
     }
 
-    /** Closes all stores; a name that is asked for later opens its store anew. What one throws does not keep the others from being closed. */
+    /** Closes all stores, even if some fail to close. A later request for a name reopens its store. */
     @Override
     public void close() {
         for (Runnable each : tasks(beforeClosing)) {

@@ -150,7 +150,7 @@ class MovedClassTest {
                         .hasMessageContaining("third \"b\"")
                         .hasMessageContaining("Moved$First \"b\"")
                         .hasMessageContaining("neither descends from the other")
-                        .hasMessageContaining("take \"" + Moved.First.class.getName() + "\" from @FormerNames");
+                        .hasMessageContaining("remove \"" + Moved.First.class.getName() + "\" from @FormerNames");
                 assertThat(new Moved.Third("a").value).as("no harm to another").isEqualTo(23);
             });
         }

@@ -77,7 +77,7 @@ class LockedTest {
         assertThatThrownBy(() -> locked(5).run(() -> {}))
                 .isInstanceOf(LockedException.class)
                 .hasMessageContaining(
-                        "Locked(\"report\") on LockedTest.report: it was not free within 5s: it is held by another program");
+                        "Locked(\"report\") on LockedTest.report: it was not free within 5s: it is held by another process");
         assertThat(time.now()).isEqualTo(Duration.ofSeconds(5));
     }
 

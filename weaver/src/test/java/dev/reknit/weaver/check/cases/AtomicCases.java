@@ -140,9 +140,8 @@ final class AtomicCases {
         private Socket socket = new Socket();
 
         @Atomic
-        @Expect(
-                "error: @Atomic: Connected.socket is a java.net.Socket, which is connected to something outside, so it cannot"
-                        + " be captured; make Connected.socket @Ephemeral or transient")
+        @Expect("error: @Atomic: Connected.socket is a java.net.Socket, which holds an external resource, so it cannot"
+                + " be captured; make Connected.socket @Ephemeral or transient")
         void send() {}
     }
 

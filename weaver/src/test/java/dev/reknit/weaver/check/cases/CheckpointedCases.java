@@ -47,7 +47,7 @@ final class CheckpointedCases {
         void none() {}
 
         @Checkpointed(arguments = true)
-        @Expect("error: @Checkpointed: argument 2[] is a java.net.Socket, which is connected to something outside, so"
+        @Expect("error: @Checkpointed: argument 2[] is a java.net.Socket, which holds an external resource, so"
                 + " it cannot be captured; change parameter 2, or leave arguments = false")
         void hopeless(String name, List<? extends Socket> sockets) {}
 
@@ -91,9 +91,9 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect({
-            "error: @Checkpointed: Fields.random is a java.util.SplittableRandom, whose sequence cannot be set back,"
+            "error: @Checkpointed: Fields.random is a java.util.SplittableRandom, whose sequence cannot be rewound,"
                     + " so it cannot be captured; make Fields.random @Ephemeral or transient",
-            "error: @Checkpointed: Fields.sockets[][] is a java.net.Socket, which is connected to something outside,"
+            "error: @Checkpointed: Fields.sockets[][] is a java.net.Socket, which holds an external resource,"
                     + " so it cannot be captured; make Fields.sockets @Ephemeral or transient"
         })
         void change() {}
@@ -119,10 +119,8 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect({
-            "error: @Checkpointed: Order.customer.socket is a java.net.Socket, which is connected to something"
-                    + " outside, so it cannot be captured; make Customer.socket @Ephemeral or transient",
-            "error: @Checkpointed: Order.customer.thread is a java.lang.Thread, which is running code and has no way"
-                    + " back, so it cannot be captured; make Party.thread @Ephemeral or transient"
+            "error: @Checkpointed: Order.customer.socket is a java.net.Socket, which holds an external resource, so it cannot be captured; make Customer.socket @Ephemeral or transient",
+            "error: @Checkpointed: Order.customer.thread is a java.lang.Thread, which is running code and cannot be rolled back, so it cannot be captured; make Party.thread @Ephemeral or transient"
         })
         void change() {}
     }
@@ -132,9 +130,8 @@ final class CheckpointedCases {
 
         @Checkpointed
         @Expect({
-            "error: @Checkpointed: Cart.items.key().x is a java.util.SplittableRandom, whose sequence cannot be set"
-                    + " back, so it cannot be captured; make Item.x @Ephemeral or transient",
-            "error: @Checkpointed: Cart.items[][].x is a java.net.Socket, which is connected to something outside, so"
+            "error: @Checkpointed: Cart.items.key().x is a java.util.SplittableRandom, whose sequence cannot be rewound, so it cannot be captured; make Item.x @Ephemeral or transient",
+            "error: @Checkpointed: Cart.items[][].x is a java.net.Socket, which holds an external resource, so"
                     + " it cannot be captured; make Item.x @Ephemeral or transient"
         })
         void change() {}
@@ -165,7 +162,7 @@ final class CheckpointedCases {
         private Sockets sockets;
 
         @Checkpointed
-        @Expect("error: @Checkpointed: Holder.sockets[] is a java.net.Socket, which is connected to something outside,"
+        @Expect("error: @Checkpointed: Holder.sockets[] is a java.net.Socket, which holds an external resource,"
                 + " so it cannot be captured; make Holder.sockets @Ephemeral or transient")
         void change() {}
     }

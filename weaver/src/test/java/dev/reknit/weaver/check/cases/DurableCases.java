@@ -275,7 +275,7 @@ final class DurableCases {
                 + " not data, so it cannot be saved; make Holder.lock @Ephemeral or transient",
         "error: @Checkpointed: Holder.service is a java.util.concurrent.ExecutorService, which is"
                 + " not data, so it cannot be saved; make Holder.service @Ephemeral or transient",
-        "error: @Checkpointed: Holder.sockets[] is a java.net.Socket, which is connected to something outside, so it cannot"
+        "error: @Checkpointed: Holder.sockets[] is a java.net.Socket, which holds an external resource, so it cannot"
                 + " be saved; make Holder.sockets @Ephemeral or transient"
     })
     static class Holder {

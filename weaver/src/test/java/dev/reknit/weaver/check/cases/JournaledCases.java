@@ -108,7 +108,7 @@ final class JournaledCases {
                     + " pass its data instead",
             "error: @Journaled: argument 4 is a java.util.concurrent.locks.ReentrantLock, which is not"
                     + " data, so it cannot be saved; change parameter 4",
-            "error: @Journaled: argument 3[] is a java.net.Socket, which is connected to something outside, so it cannot be"
+            "error: @Journaled: argument 3[] is a java.net.Socket, which holds an external resource, so it cannot be"
                     + " saved; change parameter 3"
         })
         void arguments(Supplier<String> code, Runnable more, List<Socket> sockets, ReentrantLock lock) {}
@@ -147,7 +147,7 @@ final class JournaledCases {
     }
 
     @Checkpointed
-    @Expect("warning: @Checkpointed: asks Clock.offset(clock, duration), which returns a different"
+    @Expect("warning: @Checkpointed: uses Clock.offset(clock, duration), which returns a different"
             + " value when the call is replayed; read the value in the caller, and pass it as an argument")
     static class Helped {
         private long time;
@@ -482,7 +482,7 @@ final class JournaledCases {
         }
 
         @Journaled
-        @Expect("warning: @Journaled: asks ThreadLocalRandom.current() in Counters, which returns a"
+        @Expect("warning: @Journaled: uses ThreadLocalRandom.current() in Counters, which returns a"
                 + " different value when the call is replayed; read the value in the caller, and pass it as"
                 + " an argument")
         void byChance() {

@@ -250,7 +250,7 @@ final class RetryCases {
         }
 
         @Retry(on = "isStale")
-        @Expect("error: @Retry.on = \"isStale\": nothing() returns nothing that could be tested; remove on out")
+        @Expect("error: @Retry.on = \"isStale\": nothing() returns nothing that could be tested; remove on")
         void nothing() {}
 
         @Retry(on = "isStale")
