@@ -58,6 +58,11 @@ abstract class DecidingTransaction implements OuterTransaction {
     /** The failure by which the database has discarded earlier statements, if any. */
     private @Nullable SQLException aborted;
 
+    private @Nullable Dialect dialect;
+
+    /** Whether the last statement was DDL that had no rows to commit. */
+    private boolean followsDdl;
+
     DecidingTransaction(AtomicDataSource source) {
         this.source = source;
     }
@@ -120,8 +125,11 @@ abstract class DecidingTransaction implements OuterTransaction {
 
     // ---- statements of the application
 
-    final void on(Step step) throws SQLException {
+    final void on(Step step, CharSequence sql) throws SQLException {
         checkNotRolledBack();
+        if (!sql.isEmpty()) {
+            checkCommitsNoRows(sql);
+        }
         if (step.isUpdate()) {
             if (updates == 0) {
                 checkNoOtherWriter(source, step);
@@ -133,6 +141,25 @@ abstract class DecidingTransaction implements OuterTransaction {
         }
         isExposed |= step == Step.EXPOSED;
         statements++;
+    }
+
+    private void checkCommitsNoRows(CharSequence sql) throws SQLException {
+        dialect = dialect == null ? dialect() : dialect;
+        ImplicitCommit commit = ImplicitCommit.of(sql, dialect);
+        if (commit == ImplicitCommit.WITH_CHANGES
+                || (commit == ImplicitCommit.OF_EARLIER_CHANGES && (isExposed || !followsDdl) && mayHaveWritten())) {
+            throw new SQLException(
+                    unit
+                            + " cannot run this statement: the database would commit implicitly, and the rows could no longer"
+                            + " roll back with the objects. Run DDL before any other statement or outside of the"
+                            + " transaction, and use delete instead of truncate",
+                    "25001");
+        }
+        followsDdl = commit != ImplicitCommit.NONE;
+    }
+
+    Dialect dialect() throws SQLException {
+        return onConnection(Dialect::of);
     }
 
     /** The application may catch the failure and continue, so the commit has to know what it has undone. */

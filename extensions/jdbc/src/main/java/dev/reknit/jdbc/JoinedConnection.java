@@ -131,8 +131,8 @@ final class JoinedConnection implements InvocationHandler {
         }
         JoinedTransaction transaction = transaction();
         Connection connection = transaction == null ? own() : transaction.connection();
-        Object result =
-                WatchedStatement.forward(self, connection, method, given, step -> on(connection, step), this::failed);
+        Object result = WatchedStatement.forward(
+                self, connection, method, given, (step, sql) -> on(connection, step, sql), this::failed);
         if (result instanceof Savepoint set) {
             savepoints = savepoints == null ? new WeakHashMap<>() : savepoints;
             savepoints.put(set, UnitMark.now());
@@ -162,7 +162,7 @@ final class JoinedConnection implements InvocationHandler {
         }
     }
 
-    private void on(Connection connection, Step step) throws SQLException {
+    private void on(Connection connection, Step step, CharSequence sql) throws SQLException {
         JoinedTransaction transaction = transaction();
         isExposed |= step == Step.EXPOSED;
         if (transaction == null) {
@@ -174,7 +174,7 @@ final class JoinedConnection implements InvocationHandler {
             throw new SQLException(transaction + " uses another connection than the one on which this statement was"
                     + " prepared. Prepare it within the method");
         } else {
-            transaction.on(step);
+            transaction.on(step, sql);
         }
         advance(step.isUpdate() ? Progress.UPDATED : Progress.USED);
     }
@@ -210,7 +210,7 @@ final class JoinedConnection implements InvocationHandler {
             if (isInTransaction() && deciding instanceof JoinedTransaction reader) {
                 JoinedTransaction writer = new JoinedTransaction(source, this, own());
                 reader.handOver(writer);
-                writer.on(Step.WAS_UPDATE);
+                writer.on(Step.WAS_UPDATE, "");
             }
         }
     }

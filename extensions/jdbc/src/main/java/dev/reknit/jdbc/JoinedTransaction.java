@@ -67,6 +67,11 @@ final class JoinedTransaction extends DecidingTransaction {
     }
 
     @Override
+    Dialect dialect() throws SQLException {
+        return Dialect.of(connection);
+    }
+
+    @Override
     boolean mayHaveWritten() throws SQLException {
         return updates > 0 || (statements > 0 && owner.ask() != WriteProbe.Answer.ONLY_READ);
     }

@@ -94,6 +94,11 @@ final class QueryScopes {
     }
 
     private void run(String sql) throws SQLException {
-        transaction.onConnection(connection -> Sql.run(connection, sql));
+        try {
+            transaction.onConnection(connection -> Sql.run(connection, sql));
+        } catch (SQLException failure) {
+            transaction.failed(failure); // It may be that of a streamed result, which the driver has read first.
+            throw failure;
+        }
     }
 }

@@ -13,13 +13,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that reports its executions. The SQL text is never examined: an <em>update</em> is a statement that yields
+ * A statement that reports its executions. An <em>update</em> is a statement that yields
  * an update count, and is assumed to write. Any other is a <em>query</em>, and only the database knows whether it wrote.
  *
  * @param shown the connection as the application sees it
+ * @param prepared the text of a prepared statement; otherwise empty
+ * @param batch the texts that were added to the batch
  * @param failures receives the exceptions of the driver
  */
-record WatchedStatement(Object shown, Statement statement, Watcher watcher, Consumer<SQLException> failures)
+record WatchedStatement(
+        Object shown,
+        Statement statement,
+        String prepared,
+        StringBuilder batch,
+        Watcher watcher,
+        Consumer<SQLException> failures)
         implements InvocationHandler {
     /** The steps of an execution. */
     enum Step {
@@ -40,7 +48,8 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher, Cons
     /** Observes the steps, and may reject one. */
     @FunctionalInterface
     interface Watcher {
-        void on(Step step) throws SQLException;
+        /** @param sql the text that is about to be executed; empty for other steps */
+        void on(Step step, CharSequence sql) throws SQLException;
     }
 
     /** Calls a method of a connection, and watches the statement that it may return. */
@@ -54,11 +63,13 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher, Cons
             throws Throwable {
         if (method.getName().equals("unwrap")
                 || (given != null && Arrays.asList(given).contains(ResultSet.CONCUR_UPDATABLE))) {
-            watcher.on(Step.EXPOSED);
+            watcher.on(Step.EXPOSED, "");
         }
-        Object result = call(to, shown, method, given);
+        Object result = observed(to, shown, method, given, failures);
         return result instanceof Statement made
-                ? proxy(method.getReturnType(), new WatchedStatement(shown, made, watcher, failures))
+                ? proxy(
+                        method.getReturnType(),
+                        new WatchedStatement(shown, made, text(given, ""), new StringBuilder(0), watcher, failures))
                 : result;
     }
 
@@ -73,30 +84,51 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher, Cons
                 return shown;
             }
             case "execute", "executeQuery" -> {
-                watcher.on(Step.BEFORE_QUERY);
-                Object result = observed(self, method, given);
-                watcher.on(Boolean.FALSE.equals(result) ? Step.WAS_UPDATE : Step.WAS_QUERY);
+                watcher.on(Step.BEFORE_QUERY, text(given, prepared));
+                Object result = call(self, method, given);
+                watcher.on(Boolean.FALSE.equals(result) ? Step.WAS_UPDATE : Step.WAS_QUERY, "");
                 return result;
             }
-            case "executeUpdate", "executeLargeUpdate", "executeBatch", "executeLargeBatch" ->
-                watcher.on(Step.BEFORE_UPDATE);
-            case "unwrap" -> watcher.on(Step.EXPOSED);
+            case "executeUpdate", "executeLargeUpdate" -> watcher.on(Step.BEFORE_UPDATE, text(given, prepared));
+            case "executeBatch", "executeLargeBatch" -> {
+                watcher.on(Step.BEFORE_UPDATE, batch.isEmpty() ? prepared : batch);
+                batch.setLength(0);
+            }
+            case "addBatch" -> {
+                if (given != null) {
+                    batch.append(given[0]).append("\n;");
+                }
+            }
+            case "clearBatch" -> batch.setLength(0);
+            case "unwrap" -> watcher.on(Step.EXPOSED, "");
             default -> {}
         }
-        return observed(self, method, given);
+        return call(self, method, given);
     }
 
-    private @Nullable Object observed(Object self, Method method, @Nullable Object @Nullable [] given)
-            throws Throwable {
-        try {
-            return call(statement, self, method, given);
-        } catch (SQLException failure) {
-            failures.accept(failure);
-            throw failure;
+    private static String text(@Nullable Object @Nullable [] given, String otherwise) {
+        return given != null && given[0] instanceof String sql ? sql : otherwise;
+    }
+
+    /** Also watches a streamed result, whose query is still running and may end in a deadlock. */
+    private @Nullable Object call(Object self, Method method, @Nullable Object @Nullable [] given) throws Throwable {
+        Object result = observed(statement, self, method, given, failures);
+        if (result instanceof ResultSet rows && statement.getFetchSize() != 0) {
+            return proxy(
+                    ResultSet.class,
+                    (proxy, called, arguments) -> called.getName().equals("getStatement")
+                            ? self
+                            : observed(rows, proxy, called, arguments, failures));
         }
+        return result;
     }
 
-    private static @Nullable Object call(Object target, Object self, Method method, @Nullable Object @Nullable [] given)
+    private static @Nullable Object observed(
+            Object target,
+            Object self,
+            Method method,
+            @Nullable Object @Nullable [] given,
+            Consumer<SQLException> failures)
             throws Throwable {
         if (method.getName().equals("equals")) {
             return given != null && self == given[0];
@@ -104,6 +136,9 @@ record WatchedStatement(Object shown, Statement statement, Watcher watcher, Cons
         try {
             return method.invoke(target, given);
         } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof SQLException failure) {
+                failures.accept(failure);
+            }
             throw thrown.getCause() == null ? thrown : thrown.getCause();
         }
     }

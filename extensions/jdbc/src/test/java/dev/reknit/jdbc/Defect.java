@@ -34,7 +34,7 @@ enum Defect {
                                         real,
                                         method,
                                         given,
-                                        step -> {
+                                        (step, sql) -> {
                                             if (step != WatchedStatement.Step.BEFORE_QUERY
                                                     && Arrays.toString(given).contains("(?, true,")) {
                                                 real.commit();

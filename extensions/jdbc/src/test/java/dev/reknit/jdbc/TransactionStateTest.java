@@ -3,7 +3,9 @@ package dev.reknit.jdbc;
 import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.reknit.LockedException;
@@ -17,7 +19,9 @@ import dev.reknit.runtime.store.StoreException;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -315,6 +319,73 @@ abstract class TransactionStateTest {
                     .isInstanceOf(DuplicateKeyException.class);
         });
         assertBoth(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deadlockInAStreamedResult_failsTheCall(boolean readsAll) throws SQLException {
+        assumeTrue(url.startsWith("jdbc:m"), "only MariaDB and MySQL stream a locking query and continue after it");
+        sql.execute("create table seat (id int primary key, taken int)");
+        sql.update("insert into seat values (1, 0), (2, 0), (3, 0), (4, 0)");
+        String take = "update seat set taken = 1 where id = ?";
+        try (Connection rival = new DriverManagerDataSource(url).getConnection()) {
+            rival.setAutoCommit(false);
+            Sql.update(rival, "insert into ledger values (0)" + ", (0)".repeat(50));
+            Sql.update(rival, take, 4);
+            Sql.Work<?> stream = connection -> {
+                try (Statement statement = connection.createStatement()) {
+                    statement.setFetchSize(url.startsWith("jdbc:mysql") ? Integer.MIN_VALUE : 1);
+                    // Rows larger than the server's buffer arrive before the query blocks.
+                    try (ResultSet seats = statement.executeQuery("select repeat('x', 100000) from seat for update")) {
+                        new Thread(new FutureTask<>(() -> Sql.update(rival, take, 1))).start();
+                        while (seats.next() && readsAll) {
+                            assertThat(seats.getStatement()).isSameAs(statement);
+                        }
+                    }
+                }
+                return true;
+            };
+            assertThatThrownBy(() -> atomically(() -> {
+                        sell(1);
+                        Throwable unused = catchThrowable(() -> onConnection(stream));
+                        sell(2);
+                    }))
+                    .isInstanceOf(StoreException.class)
+                    .hasMessageContaining("Deadlock");
+        }
+        assertBoth(0);
+    }
+
+    @Test
+    void ddl_commitsNoRowsOfAFailingMethod() {
+        String create = "/* why; */ CREATE table extra (id int)";
+        atomically(() -> {
+            sql.execute("create table first_one (id int)");
+            sql.execute("create table second_one (id int)");
+            sell(1);
+            sql.queryForList("select 'it''s; drop table ledger'");
+            sql.execute(
+                    "create temporary table scratch (id int)" + (url.startsWith("jdbc:h2") ? " transactional" : ""));
+        });
+        for (Runnable ddl : List.<Runnable>of(
+                () -> sql.execute(create),
+                () -> sql.update(connection -> connection.prepareStatement(create)),
+                () -> sql.batchUpdate("delete from first_one", create))) {
+            failAfter(() -> {
+                sellByQuery(2);
+                runOrReject(ddl);
+            });
+        }
+        failAfter(() -> runOrReject(() -> sql.execute("truncate table ledger")));
+        assertBoth(1);
+    }
+
+    private void runOrReject(Runnable ddl) {
+        if (url.startsWith("jdbc:postgresql")) {
+            ddl.run();
+        } else {
+            assertThatThrownBy(ddl::run).hasStackTraceContaining("would commit implicitly");
+        }
     }
 
     @ParameterizedTest
