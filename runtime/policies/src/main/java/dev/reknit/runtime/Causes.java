@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.AllInstancesFailedException;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RateLimitException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class Causes {
     /** Causes may form a cycle. */
     private static final int MAX_DEPTH = 20;
+
+    private static final Set<String> SQL_STATES_IN_DOUBT = Set.of("08003", "08006", "08007", "08S02", "25S03", "40003");
 
     private Causes() {}
 
@@ -74,5 +77,24 @@ final class Causes {
                 || failure instanceof CircuitBreakerOpenException
                 || failure instanceof BulkheadException
                 || failure instanceof RateLimitException;
+    }
+
+    /** Returns whether an exception reports an unknown outcome or a lost connection, whatever its causes are. */
+    static boolean followsRequest(Throwable failure) {
+        return failure instanceof OutcomeUnknownException || SQL_STATES_IN_DOUBT.contains(sqlState(failure));
+    }
+
+    /** Uses reflection, because the runtime does not require the module {@code java.sql}. */
+    private static String sqlState(Throwable failure) {
+        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
+            if (type.getName().equals("java.sql.SQLException")) {
+                try {
+                    return String.valueOf(type.getMethod("getSQLState").invoke(failure));
+                } catch (ReflectiveOperationException broken) {
+                    return "";
+                }
+            }
+        }
+        return "";
     }
 }

@@ -150,12 +150,22 @@ public final class Classification {
         return verdict == null ? Verdict.ANSWER : verdict;
     }
 
+    /**
+     * Classifies the failure of an attempt.
+     *
+     * @param callee the pool member that was called, or the class of the method
+     */
+    public Verdict ofAttempt(@Nullable Object self, Throwable failure, Object callee, @Nullable Object[] arguments) {
+        return ofFailure(self, failure, true, callee, callee instanceof Class ? self : null, arguments);
+    }
+
     /** Returns whether a classifier or predicate recognizes a failure. */
     public boolean recognizes(@Nullable Object self, Throwable failure) {
         return Causes.of(failure).stream().anyMatch(each -> recognize(self, each, true) != null);
     }
 
-    private Verdict ofFailure(@Nullable Object self, Throwable failure, boolean withSuppressed) {
+    private Verdict ofFailure(
+            @Nullable Object self, Throwable failure, boolean withSuppressed, @Nullable Object... call) {
         Verdict verdict = null;
         Duration hint = Duration.ZERO;
         boolean unsent = false;
@@ -173,10 +183,16 @@ public final class Classification {
         if (anyInDoubt && Causes.reachable(failure).stream().anyMatch(each -> isInDoubt(self, each))) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
-        if (unsent || verdict.repeat() == Repeat.ALWAYS) {
+        if (verdict.repeat() == Repeat.ALWAYS || (unsent && isFirstConnection(chain, call))) {
             return verdict.with(withSuppressed && wasSentEarlier(self, chain) ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
         }
         return verdict;
+    }
+
+    /** A failure to connect proves nothing if the client was reconnecting, or following a redirect. */
+    private boolean isFirstConnection(List<Throwable> chain, @Nullable Object[] call) {
+        boolean mayBeUnsafe = idempotent == null ? classifiers.length > 0 : !idempotent;
+        return chain.stream().noneMatch(Causes::followsRequest) && !(mayBeUnsafe && Redirects.mayPrecede(chain, call));
     }
 
     /** An inner retry attaches its earlier attempts as suppressed. Libraries attach diagnostics, which say nothing. */

@@ -234,7 +234,9 @@ public final class Run {
     /** Returns the classification of the current outcome. */
     public Verdict verdict() {
         if (verdict == null) {
-            verdict = classification().verdict(self, value, failure);
+            verdict = failure == null
+                    ? classification().verdict(self, value, null)
+                    : classification().ofAttempt(self, failure, method.method().getDeclaringClass(), arguments);
         }
         return verdict;
     }

@@ -25,6 +25,7 @@ final class Backend implements AutoCloseable {
     final AtomicInteger requests = new AtomicInteger();
     final URI uri;
     volatile String retryAfter = "";
+    volatile String location = "/";
 
     private final HttpServer server;
     private volatile int[] statuses = {200};
@@ -42,6 +43,7 @@ final class Backend implements AutoCloseable {
                 if (!retryAfter.isEmpty()) {
                     exchange.getResponseHeaders().set("Retry-After", retryAfter);
                 }
+                exchange.getResponseHeaders().set("Location", location);
                 exchange.getResponseHeaders().set("Connection", "close");
                 if (status == TRUNCATE) {
                     exchange.sendResponseHeaders(200, 2);

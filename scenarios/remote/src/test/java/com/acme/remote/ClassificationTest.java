@@ -89,6 +89,13 @@ class ClassificationTest {
             return body.call();
         }
 
+        @Retry(jitter = 0)
+        @Idempotent(false)
+        @Classify(SqlFailures.class)
+        String insert(Callable<String> body) throws Exception {
+            return body.call();
+        }
+
         @Idempotent(false)
         String unguarded(Callable<String> body) throws Exception {
             return body.call();
@@ -271,5 +278,17 @@ class ClassificationTest {
                     return "busy";
                 }))
                 .isEqualTo(idempotent ? "ok" : "busy");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"08007", "40003", "08006", "08001"})
+    void refusedReconnection_doesNotShowThatNothingWasExecuted(String state) {
+        for (boolean withClassifier : new boolean[] {true, false}) {
+            Callable<String> body =
+                    script(new IllegalStateException(new SQLException("", state, new ConnectException())));
+            assertThatThrownBy(withClassifier ? () -> service.insert(body) : () -> service.charge(body))
+                    .hasRootCauseInstanceOf(ConnectException.class);
+            assertThat(attempts).hasValue(state.equals("08001") ? 4 : 1);
+        }
     }
 }

@@ -230,7 +230,9 @@ final class Failover {
     /** Classifies an outcome; returns null for a good result. An exception of {@code accept} ends the call. */
     @Nullable
     FailedAttempt assess(Choice choice, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
-        Verdict verdict = target.classification().verdict(owner(), value, thrown);
+        Verdict verdict = thrown == null
+                ? target.classification().verdict(owner(), value, null)
+                : target.classification().ofAttempt(owner(), thrown, choice.instance(), arguments);
         if (thrown != null) {
             return new FailedAttempt(Fault.THREW, thrown, verdict, null);
         }
