@@ -56,6 +56,11 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-testkit</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-web</artifactId>
             <scope>test</scope>
@@ -72,7 +77,7 @@
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-starter-jdbc</artifactId>
+            <artifactId>spring-boot-starter-data-jdbc</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -93,6 +98,11 @@
         <dependency>
             <groupId>org.springframework.security</groupId>
             <artifactId>spring-security-config</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.cloud</groupId>
+            <artifactId>spring-cloud-starter-openfeign</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -131,10 +141,8 @@
                 <configuration>
                     <!-- These use types of Spring Boot 4, or the starter's source folder. -->
                     <testExcludes>
-                        <testExclude>**/HealthTest.java</testExclude>
-                        <testExclude>**/HttpServicesTest.java</testExclude>
+                        <testExclude>**/ImportedClients.java</testExclude>
                         <testExclude>**/MetadataTest.java</testExclude>
-                        <testExclude>**/ShopTest.java</testExclude>
                     </testExcludes>
                 </configuration>
             </plugin>

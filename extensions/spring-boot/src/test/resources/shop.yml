@@ -11,6 +11,7 @@ reknit:
       retry: { max-retries: 1 }
   cloud:
     stock-service: { circuit-breaker: { request-volume-threshold: 1, delay: 1h } }
+    "[Demo#get(String,int)]": { retry: { max-retries: 1 } }
   metrics: { tags: { team: shop } }
   weaving: { check: fail }
 management:

@@ -179,13 +179,17 @@ public final class ReknitApplication
             if (ExitHook.isExiting()) {
                 return; // Other shutdown hooks keep the settings.
             }
-            ReknitApplication before = ALIVE.peekLast();
-            if (before != null) {
-                before.takeOver(before.settings);
-            } else {
-                Environment.instancesFrom(type -> null);
-                Environment.system().configuration().supply(List.of(), null);
-            }
+            Environment.system().configuration().withdraw(ReknitApplication::returnToPrevious);
+        }
+    }
+
+    private static void returnToPrevious() {
+        ReknitApplication before = ALIVE.peekLast();
+        if (before != null) {
+            before.takeOver(before.settings);
+        } else {
+            Environment.instancesFrom(type -> null);
+            Environment.system().configuration().supply(List.of(), null);
         }
     }
 }

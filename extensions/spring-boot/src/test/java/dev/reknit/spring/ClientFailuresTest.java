@@ -3,6 +3,7 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Bulkhead;
 import dev.reknit.Classify;
 import dev.reknit.Retry;
 import dev.reknit.Verdict;
@@ -11,13 +12,20 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.reactive.function.client.ClientResponse;
+import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.WebClientResponseException;
+import reactor.core.publisher.Mono;
 
 /** The classifier reads Spring's exceptions by reflection and by message, so each supported version is tested. */
 class ClientFailuresTest {
@@ -38,6 +46,52 @@ class ClientFailuresTest {
                     .retrieve()
                     .toBodilessEntity();
         }
+    }
+
+    static class ReactiveClient {
+        @Retry(maxRetries = 1, jitter = 0)
+        @Classify(retryIf = "isServerError")
+        Mono<String> fetch(Mono<String> request) {
+            return request;
+        }
+
+        boolean isServerError(WebClientResponseException failure) {
+            return failure.getStatusCode().is5xxServerError();
+        }
+
+        @Bulkhead(value = 1, waitingTaskQueue = 300)
+        Mono<String> queued(Mono<String> request) {
+            return request;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"507, 2", "404, 1"})
+    void predicate_selectsAnyServerError(int status, int expected) {
+        AtomicInteger requests = new AtomicInteger();
+        WebClient web = WebClient.builder()
+                .exchangeFunction(request -> Mono.just(ClientResponse.create(HttpStatus.valueOf(status))
+                                .build())
+                        .doOnNext(response -> requests.incrementAndGet()))
+                .build();
+
+        assertThatThrownBy(new ReactiveClient().fetch(web.get().retrieve().bodyToMono(String.class))::block)
+                .isInstanceOf(WebClientResponseException.class);
+
+        assertThat(requests).hasValue(expected);
+    }
+
+    @Test
+    void bulkheadOnAMono_queuesWithoutMaxWait() {
+        ReactiveClient client = new ReactiveClient();
+        CompletableFuture<String> first = new CompletableFuture<>();
+        client.queued(Mono.fromFuture(first)).subscribe();
+
+        CompletableFuture<String> second = client.queued(Mono.just("second")).toFuture();
+
+        assertThat(second).isNotDone();
+        first.complete("first");
+        assertThat(second).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("second");
     }
 
     @Test

@@ -19,13 +19,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
-import org.springframework.boot.health.contributor.Status;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.util.ClassUtils;
 
 @ReknitTest
 class HealthTest {
-    private static Status health(String... needed) {
-        return new ReknitHealthIndicator(List.of(needed)).health().getStatus();
+    private static String health(String... needed) {
+        Object indicator = ClassUtils.isPresent(Boot3HealthIndicator.TYPE, null)
+                ? new Boot3HealthIndicator(() -> List.of(needed)).getObject()
+                : BeanUtils.instantiateClass(
+                        ClassUtils.resolveClassName("dev.reknit.spring.ReknitHealthIndicator", null)
+                                .getDeclaredConstructors()[0],
+                        List.of(needed));
+        Object health = ReflectionTestUtils.invokeMethod(indicator, "health");
+        return ReflectionTestUtils.invokeGetterMethod(health, "status").toString();
     }
 
     @Test
@@ -34,8 +43,8 @@ class HealthTest {
                 .run(() -> {});
         breakers.named("bank").forceOpen();
 
-        assertThat(health("other")).isEqualTo(Status.UP);
-        assertThat(health("bank")).isEqualTo(Status.DOWN);
+        assertThat(health("other")).isEqualTo("UP");
+        assertThat(health("bank")).isEqualTo("DOWN");
     }
 
     @Test
@@ -46,10 +55,10 @@ class HealthTest {
             MeterSet store = new MeterSet(Environment.system().metrics(), "orders");
             store.gauge(each, value::get);
             Environment.system().metrics().show(store);
-            Status meanwhile = health();
+            String meanwhile = health();
             value.set(well);
 
-            assertThat(List.of(meanwhile, health())).containsExactly(Status.DOWN, Status.UP);
+            assertThat(List.of(meanwhile, health())).containsExactly("DOWN", "UP");
             Reference.reachabilityFence(store);
         }
     }
@@ -57,11 +66,11 @@ class HealthTest {
     @Test
     void breakerAllowsATrial_isUpAgain(VirtualTime time) {
         assertThatThrownBy(() -> new ShopTest.Tenants().serve("ann")).hasMessage("ann");
-        assertThat(health("ShopTest$Tenants.serve")).isEqualTo(Status.DOWN);
+        assertThat(health("ShopTest$Tenants.serve")).isEqualTo("DOWN");
 
         time.advance(Duration.ofSeconds(6));
 
-        assertThat(health("ShopTest$Tenants.serve")).isEqualTo(Status.UP);
+        assertThat(health("ShopTest$Tenants.serve")).isEqualTo("UP");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
+import dev.reknit.Configured;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Reknit;
@@ -24,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +33,8 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.OverridingClassLoader;
@@ -193,6 +197,23 @@ class LifecycleTest {
         void named() {
             throw new IllegalStateException();
         }
+    }
+
+    static class Named {
+        @Configured("backend")
+        @CircuitBreaker
+        void call() {}
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void close_doesNotReportTheWithdrawnConfiguration(CapturedOutput output) {
+        new ApplicationContextRunner()
+                .withUserConfiguration(ReknitAutoConfiguration.class, Named.class)
+                .withPropertyValues("reknit.configs.backend.circuit-breaker.delay=1s")
+                .run(context -> context.getBean(Named.class).call());
+
+        assertThat(output).doesNotContain("POLICY_WITHOUT_EFFECT");
     }
 
     /** Loads the application anew, as DevTools does. */

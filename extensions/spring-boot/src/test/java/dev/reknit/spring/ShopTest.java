@@ -35,6 +35,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.openfeign.EnableFeignClients;
 import org.springframework.cloud.openfeign.FeignClient;
@@ -48,9 +49,10 @@ import org.springframework.data.annotation.Id;
 import org.springframework.data.jdbc.repository.config.EnableJdbcRepositories;
 import org.springframework.data.repository.CrudRepository;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.support.RestClientAdapter;
 import org.springframework.web.service.annotation.GetExchange;
-import org.springframework.web.service.registry.ImportHttpServices;
+import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -143,13 +145,15 @@ class ShopTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @ImportHttpServices(Exchange.class)
     @EnableFeignClients(clients = Feigned.class)
     @EnableJdbcRepositories(considerNestedRepositories = true)
     static class Shop {
         @Bean
-        RestClientHttpServiceGroupConfigurer address(@Value("${neighbour}") String url) {
-            return groups -> groups.forEachClient((group, client) -> client.baseUrl(url));
+        @ConditionalOnMissingClass(HttpServicesTest.GROUPS)
+        Exchange exchange(@Value("${neighbour}") String url) {
+            return HttpServiceProxyFactory.builderFor(RestClientAdapter.create(RestClient.create(url)))
+                    .build()
+                    .createClient(Exchange.class);
         }
 
         @Bean
@@ -170,6 +174,7 @@ class ShopTest {
         shop = SpringApplication.run(
                 Shop.class,
                 "--spring.config.name=shop",
+                "--spring.main.sources=" + (HttpServicesTest.HAS_GROUPS ? "dev.reknit.spring.ImportedClients" : ""),
                 "--neighbour=http://127.0.0.1:" + neighbour.getAddress().getPort());
     }
 
@@ -311,6 +316,17 @@ class ShopTest {
                 .isInstanceOf(CircuitBreakerOpenException.class);
         assertThat(reactive.run(Flux.<Object>just(1), Flux::just).blockLast())
                 .isInstanceOf(CircuitBreakerOpenException.class);
+    }
+
+    @Test
+    void idOfAFeignMethod_hasItsSettings() {
+        AtomicInteger attempts = new AtomicInteger();
+
+        shop.getBean(ReknitCircuitBreakerFactory.class)
+                .create("Demo#get(String,int)")
+                .run(() -> Integer.parseInt("busy " + attempts.incrementAndGet()), failure -> 0);
+
+        assertThat(attempts).hasValue(2);
     }
 
     @Test

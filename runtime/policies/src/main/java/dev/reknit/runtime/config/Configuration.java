@@ -44,6 +44,8 @@ public final class Configuration {
     /** Held while something changes and the listener is told, so that it is told of changes in their order. */
     private final Object changing = new Object();
 
+    private volatile @Nullable Thread withdrawing;
+
     /** Names of classes in keys that have been looked for, each with the class loader. */
     private final Set<String> lookedFor = ConcurrentHashMap.newKeySet();
 
@@ -257,6 +259,20 @@ public final class Configuration {
     }
 
     /**
+     * Runs a change that removes the settings of a closed application. Its methods are not reported for lacking them.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void withdraw(Runnable change) {
+        withdrawing = Thread.currentThread();
+        try {
+            change.run();
+        } finally {
+            withdrawing = null;
+        }
+    }
+
+    /**
      * What can be configured.
      *
      * @hidden Internal; not part of the API.
@@ -412,7 +428,7 @@ public final class Configuration {
     public void withoutEffect(Site site, Overrides asked, UnreachedDurations.Found found) {
         String reason =
                 found.attribute() + " " + found.message() + (asked.isUsed() ? "; set: " + asked.usedSettings() : "");
-        if (isNew(site, asked, found.policy() + "." + reason)) {
+        if (withdrawing != Thread.currentThread() && isNew(site, asked, found.policy() + "." + reason)) {
             events.accept(new Event.PolicyWithoutEffect(site, found.policy(), reason));
         }
     }

@@ -70,7 +70,9 @@ final class Inspection {
                                 each.getName().equals(key.method()) && each.isAnnotationPresent(Redundant.class))) {
             return;
         }
-        Set<String> ofGuard = GUARDS.get(type).get(key.method());
+        // The name of a guard may have parentheses, as those of Feign's methods do.
+        Map<String, Set<String>> guards = GUARDS.get(type);
+        Set<String> ofGuard = guards.getOrDefault(key.method() + key.parameters(), guards.get(key.method()));
         if (ofGuard != null) {
             if (!key.policy().isEmpty() && !Policies.isQualifier(key.policy()) && !ofGuard.contains(key.policy())) {
                 throw new IllegalArgumentException("the guard " + type.getName() + "." + key.method() + " has no "

@@ -212,8 +212,9 @@ public record Key(String type, String method, String parameters, String policy, 
     boolean concerns(Target target) {
         return !attribute.equals(STORE)
                 && (type.isEmpty() || target.types().contains(type))
-                && (method.isEmpty() || method.equals(target.method()))
-                && (parameters.isEmpty() || parameters.equals(target.parameters()));
+                && (method.isEmpty()
+                        || (method + parameters).equals(target.method())
+                        || (method.equals(target.method()) && parameters.equals(target.parameters())));
     }
 
     /** Returns whether this key would be valid if its method were a {@code @Redundant} field. */
