@@ -105,7 +105,10 @@ final class RestoreCommand extends RepositoryCommand {
         if (newest.isStore()
                 && (path.isEmpty()
                         || key != null
-                        || !hasFiles(backups, choice.before(all).orElse(newest), path))) {
+                        || !hasFiles(
+                                backups,
+                                ofWholeFolder(backups, choice.before(all).orElse(newest)),
+                                path))) {
             restoreStore(backups, all, moment == null ? sound(backups, all) : newest, place, progress);
         } else if (key != null || alone || (moment != null && moment.position() != Long.MAX_VALUE)) {
             throw new ParameterException(
@@ -113,7 +116,7 @@ final class RestoreCommand extends RepositoryCommand {
                     "KEY, --alone and positions are for stores, and " + Texts.plain(newest.source())
                             + " is none. Give one PATH and a time, or select a store in it with --of");
         } else {
-            restoreFiles(backups, sound(backups, all), place.path(), progress);
+            restoreFiles(backups, ofWholeFolder(backups, sound(backups, all)), place.path(), progress);
         }
     }
 
@@ -150,9 +153,12 @@ final class RestoreCommand extends RepositoryCommand {
                 choice.moment(),
                 path.isEmpty() ? null : each -> CheckpointCommand.isMeant(each.toString(), path, key),
                 arguments.keys());
-        Backup beside = choice.before(all).orElse(all.get(0));
-        boolean hasOthers = path.isEmpty() && hasFiles(backups, beside, "");
         Path folder = place.pathIfAny();
+        Backup chosen = choice.before(all).orElse(all.get(0));
+        // Files at the destination are likely newer than those of an earlier backup.
+        boolean keepsOthers = path.isEmpty() && hasOtherFiles(folder);
+        Backup beside = keepsOthers || !path.isEmpty() ? chosen : ofWholeFolder(backups, chosen);
+        boolean hasOthers = path.isEmpty() && hasFiles(backups, beside, "");
         boolean isNew = folder != null && Files.notExists(folder);
         if (!(hasOthers && replace)) {
             StoreRestoration.checkIsFree(folder, replace);
@@ -175,7 +181,12 @@ final class RestoreCommand extends RepositoryCommand {
             backups.preview(beside, "", folder, replace, this::wouldChange);
         } else if (hasOthers) {
             lines.add(backups.restoreBesideStore(beside, folder, replace).files() - 1
-                    + " other files restored from backup " + beside.number());
+                    + " other files restored from backup " + beside.number() + " of "
+                    + Checkpoint.text(beside.ended()));
+            facts.put("otherFilesBackup", beside.number());
+        } else if (keepsOthers) {
+            lines.add(
+                    "Backup " + chosen.number() + " has only the store; the other files in its folder are unchanged.");
         } else if (isNew
                 && !dryRun
                 && path.isEmpty()
@@ -183,8 +194,26 @@ final class RestoreCommand extends RepositoryCommand {
                 && backups.files(beside, "").get(0).path().isEmpty()) {
             backups.restoreBesideStore(beside, folder, false); // The owner and permissions of the folder.
         }
-        if (choice.moment() == null || !beside.hasDamagedStore()) {
+        if (choice.moment() == null || !chosen.hasDamagedStore()) {
+            warnOfMissed(chosen);
+        }
+        if (hasOthers && !beside.equals(chosen)) {
             warnOfMissed(beside);
+        }
+    }
+
+    /** A store that was selected within the backup of a folder is restored alone. */
+    private static Backup ofWholeFolder(BackupRepository backups, Backup backup) {
+        return backup.isStore() && backups.backups().contains(backup) ? backups.lastOfWholeFolder(backup) : backup;
+    }
+
+    private static boolean hasOtherFiles(@Nullable Path folder) throws IOException {
+        if (folder == null || !Files.isDirectory(folder)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(each -> "" + each.getFileName())
+                    .anyMatch(each -> !StoreLayout.isOwn(each) && !each.equals(StoreLayout.LOST_AND_FOUND));
         }
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 public abstract class DamageContract extends Places {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
-    private final long seed = Long.getLong("seed", SLOW ? System.nanoTime() : 1);
+    private final long seed = Long.getLong("reknit.seed", SLOW ? System.nanoTime() : 1);
     private final Random random = new Random(seed);
     private final Map<String, List<String>> acknowledged = new TreeMap<>();
     private final List<String> notices = new ArrayList<>();

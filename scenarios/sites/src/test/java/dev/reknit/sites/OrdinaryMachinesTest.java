@@ -5,6 +5,7 @@ import static dev.reknit.sites.Terminal.reknit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupKind;
 import dev.reknit.runtime.backup.BackupOptions;
@@ -15,6 +16,7 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.BackupFile;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.sites.woven.Ledger;
+import dev.reknit.sites.woven.Reports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -48,8 +50,8 @@ class OrdinaryMachinesTest extends Places {
         Path target = Path.of("../data").resolve(bytes("data", names.get(1)).getFileName());
         Files.createSymbolicLink(at("data/link"), target);
 
-        inTheCLocale("backup", at("data"), "--to", repository);
-        inTheCLocale("restore", repository, "--to", at("again"));
+        inTheCLocale(Reknit.class, "backup", at("data"), "--to", repository);
+        inTheCLocale(Reknit.class, "restore", repository, "--to", at("again"));
 
         for (String each : names) {
             assertThat(Files.readString(bytes("again", each))).isEqualTo(each);
@@ -58,22 +60,34 @@ class OrdinaryMachinesTest extends Places {
         assertThat(reknit(0, "files", repository)).contains("Müller.pdf");
     }
 
+    @Test
+    void backedUpMethod_runsAndRollsBackInTheCLocale() throws Exception {
+        Files.createSymbolicLink(at("reports"), Files.createDirectory(bytes("", "B%C3%BCro")));
+        Path report = Files.writeString(bytes("reports", "M%C3%BCller.pdf"), "report");
+
+        assertThat(inTheCLocale(Reports.class)).contains("deleted 1");
+
+        assertThat(Files.readString(report)).isEqualTo("report");
+    }
+
     private Path bytes(String folder, String escaped) {
         return Path.of(URI.create(at(folder).toUri() + escaped));
     }
 
-    private static void inTheCLocale(Object... arguments) throws Exception {
+    private String inTheCLocale(Class<?> main, Object... arguments) throws Exception {
         ProcessBuilder command = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                "dev.reknit.cli.Reknit");
+                main.getName());
         Stream.of(arguments).map(String::valueOf).forEach(command.command()::add);
         command.environment().put("LC_ALL", "C");
-        Process process = command.redirectErrorStream(true).start();
+        Process process =
+                command.directory(above.toFile()).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(said).isZero();
+        return said;
     }
 
     @Test

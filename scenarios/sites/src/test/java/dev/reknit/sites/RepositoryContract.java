@@ -123,12 +123,15 @@ public abstract class RepositoryContract extends Places {
         book("main", "two", schedule());
 
         assertThat(reknit(0, "files", repository, "--backup", 1)).contains("uploads/a.pdf", ".log");
-        restore(0, "again", "--backup", 1);
-        restore(0, "single", "--backup", 1, "settings.ini");
+        assertThat(restore(0, "again")).contains("from backup 1");
+        restore(0, "single", "settings.ini");
+        write("store/settings.ini", "newer");
+        restore(0, "store", "--replace");
 
         assertThat(at("again/uploads/a.pdf")).hasContent("pdf");
         assertThat(at("single")).hasContent("ini");
-        assertThat(entries("again", "main")).containsExactly("one");
+        assertThat(at("store/settings.ini")).hasContent("newer");
+        assertThat(entries("again", "main")).containsExactly("one", "two");
     }
 
     @Test

@@ -361,6 +361,20 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     /**
+     * Returns the last backup up to the given one that includes the other files in a store's folder, which a scheduled
+     * one does not; the given one if there is none.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Backup lastOfWholeFolder(Backup backup) {
+        return catalog().of(backup.source()).stream()
+                .filter(each ->
+                        each.number() <= backup.number() && each.origin().otherBytes() >= 0)
+                .map(Manifest::backup)
+                .reduce(backup, (one, later) -> later);
+    }
+
+    /**
      * Restores the other files in the folder of a store, after the store itself.
      *
      * @hidden Internal; not part of the API.

@@ -4,8 +4,8 @@ import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
+import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -63,13 +63,14 @@ final class FileSavepoint {
      * @throws dev.reknit.runtime.store.StoreLockedException if another process has it
      */
     static FileSavepoint open(Path path, String to) {
+        String name = FileNames.last(FileNames.text(path).replace(File.separatorChar, '/'));
         Path place = to.isEmpty()
-                ? path.resolveSibling("." + path.getFileName() + SUFFIX)
+                ? path.resolveSibling(FileNames.path("." + name + SUFFIX))
                 : Locations.path(to)
                         .toAbsolutePath()
                         .normalize()
-                        .resolve(path.getFileName() + "-"
-                                + UUID.nameUUIDFromBytes(path.toString().getBytes(StandardCharsets.UTF_8)) + SUFFIX);
+                        .resolve(FileNames.path(
+                                name + "-" + UUID.nameUUIDFromBytes(FileNames.encode(FileNames.text(path))) + SUFFIX));
         return new FileSavepoint(path, OPEN.compute(place, (any, known) -> {
             Shelf shelf = known == null ? new Shelf(place) : known;
             shelf.users++;

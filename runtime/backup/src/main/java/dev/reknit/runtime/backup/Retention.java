@@ -1,7 +1,6 @@
 package dev.reknit.runtime.backup;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -20,7 +19,8 @@ import java.util.regex.Pattern;
  *
  * <p>{@code 7 daily} keeps the newest backup of each of the last seven days that have any; likewise {@code latest},
  * {@code hourly}, {@code weekly}, {@code monthly} and {@code yearly}. {@code within 2d} keeps all backups of the two
- * days before the newest, and the one before them, so that every moment of that window can be restored.
+ * days before the newest, and the one before them, so that every moment of that window can be restored. One pause
+ * or jump of the clock that is longer than the window does not count towards it.
  *
  * <p>The newest backup and named ones are always kept. The rules apply once more to the complete backups alone, so an
  * incomplete backup never displaces a complete one.
@@ -124,17 +124,33 @@ public final class Retention {
                 }
             }
         }
-        for (int i = 0; i < oldestFirst.size() - 1 && !window.isZero(); i++) {
-            Instant start = oldestFirst.get(oldestFirst.size() - 1).ended().minus(window);
-            if (oldestFirst.get(i + 1).ended().isAfter(start)) {
-                kept.add(oldestFirst.get(i));
-            }
-        }
+        kept.addAll(inWindow(oldestFirst));
         oldestFirst.stream().filter(each -> !each.name().isEmpty()).forEach(kept::add);
         if (!oldestFirst.isEmpty()) {
             kept.add(oldestFirst.get(oldestFirst.size() - 1));
         }
         return kept;
+    }
+
+    /**
+     * Adds up the gaps between backups, newest first. A gap longer than the window may be a clock that jumped ahead, so
+     * the first one does not count, nor does the first before each time that the clock was set back.
+     */
+    private List<Backup> inWindow(List<Backup> oldestFirst) {
+        int first = oldestFirst.size() - 1;
+        boolean mayHaveJumped = true;
+        for (Duration covered = Duration.ZERO; first > 0 && covered.compareTo(window) < 0; first--) {
+            Duration gap = Duration.between(
+                    oldestFirst.get(first - 1).ended(), oldestFirst.get(first).ended());
+            if (gap.isNegative()) {
+                mayHaveJumped = true;
+            } else if (mayHaveJumped && gap.compareTo(window) > 0) {
+                mayHaveJumped = false;
+            } else {
+                covered = covered.plus(gap);
+            }
+        }
+        return oldestFirst.subList(Math.max(0, first), oldestFirst.size());
     }
 
     @Override

@@ -56,7 +56,9 @@ final class SiteLock implements AutoCloseable {
                     byte[] holder = site.read(each);
                     throw new StoreLockedException(
                             site.toString(),
-                            holder == null ? "another process" : new String(holder, StandardCharsets.UTF_8));
+                            holder == null || holder.length == 0
+                                    ? "another process"
+                                    : new String(holder, StandardCharsets.UTF_8));
                 }
             }
             RetryingSite.pause(clock, ThreadLocalRandom.current().nextLong(POLL_NANOS));
@@ -64,7 +66,12 @@ final class SiteLock implements AutoCloseable {
     }
 
     private boolean tryTake() throws IOException {
-        site.create(name, SharedFiles.thisProcess().getBytes(StandardCharsets.UTF_8));
+        try {
+            site.create(name, SharedFiles.thisProcess().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException perhapsFull) {
+            // Deleting backups needs the lock, and a full disk still accepts an empty file.
+            site.create(name, new byte[0]);
+        }
         if (!others().isEmpty()) {
             site.delete(name);
             return false;

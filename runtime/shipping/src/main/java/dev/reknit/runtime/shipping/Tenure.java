@@ -9,9 +9,11 @@ import dev.reknit.runtime.store.StoreLayout;
 import dev.reknit.runtime.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -168,8 +170,21 @@ final class Tenure {
         return folder instanceof DiskFolder disk
                 ? SharedFiles.thisHost() + " " + folder + " "
                         + Files.readAttributes(disk.path(), BasicFileAttributes.class)
-                                .fileKey()
+                                .fileKey() + " " + boot()
                 : folder.toString();
+    }
+
+    /** Identifies the running system. A cloned machine has the same host name, path and inode, but its own boot. */
+    static String boot() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        } catch (IOException notLinux) {
+            // Without a readable start of the system, only this process is known to be on it.
+            ProcessHandle first = ProcessHandle.of(1)
+                    .filter(each -> each.info().startInstant().isPresent())
+                    .orElse(ProcessHandle.current());
+            return first.pid() + " " + first.info().startInstant().orElse(Instant.EPOCH);
+        }
     }
 
     /** Records for the next heartbeat how far the site has the log. */

@@ -58,4 +58,16 @@ class RetentionTest {
                     .hasMessageContaining("allowed: rules such as 24 hourly, 7 daily, 12 monthly");
         }
     }
+
+    @Test
+    void clockFarAhead_neitherEmptiesNorFreezesTheWindow() {
+        List<Backup> all = backups(1);
+        for (int i = 1; i <= 20; i++) {
+            Instant time = END.plus(Duration.ofMinutes(30L * i).plusDays(i == 1 || i == 3 || i == 4 ? 9_000 : 0));
+            all.add(new Backup(100 + i, "", "data", false, BackupKind.FULL, time, time, 0, 0, 0, 0, 0));
+            all.retainAll(Retention.of("within 4h").kept(all));
+            assertThat(all).hasSizeGreaterThanOrEqualTo(9);
+        }
+        assertThat(all).hasSize(9);
+    }
 }

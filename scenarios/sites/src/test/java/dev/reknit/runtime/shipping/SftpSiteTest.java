@@ -1,5 +1,6 @@
 package dev.reknit.runtime.shipping;
 
+import static dev.reknit.sites.Terminal.reknit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.apache.sshd.common.config.keys.KeyUtils;
 import org.apache.sshd.common.config.keys.PublicKeyEntry;
 import org.apache.sshd.common.config.keys.writer.openssh.OpenSSHKeyPairResourceWriter;
@@ -155,16 +157,7 @@ class SftpSiteTest extends SiteContract {
     void replaceOnAFullDisk_keepsTheOldObjectAndLeavesNoOther() throws IOException {
         SftpSubsystemFactory sftp =
                 (SftpSubsystemFactory) server.getSubsystemFactories().get(0);
-        SftpEventListener fullDisk = new SftpEventListener() {
-            @Override
-            public void writing(
-                    ServerSession session, String id, FileHandle file, long at, byte[] data, int from, int length)
-                    throws IOException {
-                if (length > 2) {
-                    throw new IOException("No space left on device");
-                }
-            }
-        };
+        SftpEventListener fullDisk = rejectingWrites(length -> length > 2);
         sftp.addSftpEventListener(fullDisk);
         try {
             for (String extension : List.of("fsync@openssh.com=1", "posix-rename@openssh.com=1")) {
@@ -184,5 +177,39 @@ class SftpSiteTest extends SiteContract {
             SftpModuleProperties.OPENSSH_EXTENSIONS.remove(server);
             sftp.removeSftpEventListener(fullDisk);
         }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "waits for the retries")
+    void forgetOnAFullDisk_freesSpace(@TempDir Path data) throws IOException {
+        String repository = address();
+        for (String each : List.of("one", "two", "three")) {
+            reknit(0, "backup", Files.writeString(data.resolve("file"), each), "--to", repository);
+        }
+        SftpSubsystemFactory sftp =
+                (SftpSubsystemFactory) server.getSubsystemFactories().get(0);
+        SftpEventListener fullDisk = rejectingWrites(length -> length > 0);
+        sftp.addSftpEventListener(fullDisk);
+        try (Site full = Site.at(repository, null)) {
+            reknit(0, "forget", repository, 1, 3);
+            assertThat(full.list()).filteredOn(each -> each.endsWith(".pack")).hasSize(1);
+        } finally {
+            sftp.removeSftpEventListener(fullDisk);
+        }
+        reknit(0, "restore", repository, "--to", data.resolve("again"));
+        assertThat(data.resolve("again")).hasContent("two");
+    }
+
+    private static SftpEventListener rejectingWrites(IntPredicate ofLength) {
+        return new SftpEventListener() {
+            @Override
+            public void writing(
+                    ServerSession session, String id, FileHandle file, long at, byte[] data, int from, int length)
+                    throws IOException {
+                if (ofLength.test(length)) {
+                    throw new IOException("No space left on device");
+                }
+            }
+        };
     }
 }
