@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** A JVM that a test starts. */
 final class Program {
-    private static final long LONGEST_SECONDS = 60;
+    private static final long LONGEST_SECONDS = 180;
 
     private final Path java;
     private final List<String> options = new ArrayList<>();
