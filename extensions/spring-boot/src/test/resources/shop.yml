@@ -18,3 +18,9 @@ management:
   endpoints: { web: { exposure: { include: "*" } } }
   endpoint:
     health: { show-details: always }
+# Spring Boot 3 would configure web security, of which the class path has only a part.
+spring.autoconfigure.exclude:
+  - org.springframework.boot.autoconfigure.security.servlet.SecurityAutoConfiguration
+  - org.springframework.boot.autoconfigure.security.servlet.SecurityFilterAutoConfiguration
+  - org.springframework.boot.actuate.autoconfigure.security.servlet.ManagementWebSecurityAutoConfiguration
+spring.cloud.gateway.enabled: false
