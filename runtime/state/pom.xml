@@ -40,6 +40,12 @@
             <artifactId>assertj-core</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava-testlib</artifactId>
+            <version>33.5.0-jre</version>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -11,9 +11,4 @@ import org.jspecify.annotations.Nullable;
  * @param report its guarded members and what is wrong with its annotations
  */
 @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
-public record Weaving(byte @Nullable [] classFile, boolean alreadyWoven, ClassReport report) {
-    /** Whether the class has a guarded member or a problem. */
-    public boolean isOfInterest() {
-        return !report.guards().isEmpty() || !report.problems().isEmpty();
-    }
-}
+public record Weaving(byte @Nullable [] classFile, boolean alreadyWoven, ClassReport report) {}

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.report;
 
+import dev.reknit.runtime.view.Json;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationModel.EnumValue;
@@ -28,7 +29,7 @@ final class JsonReport {
         document.put("version", VERSION);
         document.put("classes", report.classes().stream().map(JsonReport::of).toList());
         document.put("totals", of(report.totals()));
-        return Json.write(document);
+        return Json.indented(document);
     }
 
     private static Map<String, Object> of(ClassReport report) {

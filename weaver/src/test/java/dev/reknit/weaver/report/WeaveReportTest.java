@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.reknit.runtime.view.Json;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problem.Severity;
@@ -209,18 +210,18 @@ class WeaveReportTest {
         }
         every.append("\u2028\uFFFF");
 
-        assertThat(new ObjectMapper().readTree(Json.write(Map.of(every.toString(), List.of(every.toString())))))
+        assertThat(new ObjectMapper().readTree(Json.indented(Map.of(every.toString(), List.of(every.toString())))))
                 .isEqualTo(new ObjectMapper().valueToTree(Map.of(every.toString(), List.of(every.toString()))));
     }
 
     @Test
-    void half_of_a_surrogate_pair_is_replaced() {
-        assertThat(Json.write("a\uD83Db\uDE00")).isEqualTo("\"a\uFFFDb\uFFFD\"\n");
+    void half_of_a_surrogate_pair_is_escaped() {
+        assertThat(Json.indented("a\uD83Db\uDE00")).isEqualTo("\"a\\ud83db\\ude00\"\n");
     }
 
     @Test
     void numbers_that_json_has_not_are_texts() {
-        assertThat(Json.write(List.of(Double.NaN, 1.5, Long.MAX_VALUE, true)))
+        assertThat(Json.indented(List.of(Double.NaN, 1.5, Long.MAX_VALUE, true)))
                 .isEqualTo("[\n  \"NaN\",\n  1.5,\n  9223372036854775807,\n  true\n]\n");
     }
 

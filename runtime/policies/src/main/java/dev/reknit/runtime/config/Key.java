@@ -52,8 +52,12 @@ public record Key(String type, String method, String parameters, String policy, 
     private static final List<String> OWN = List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK);
 
     /** What is read before any configuration is, and so is told by system properties alone. */
-    private static final Set<String> OF_PROCESS =
-            Set.of("reknit/jmx/enabled", "reknit/metrics/exact", "reknit/threads/max", "reknit/threads/most");
+    private static final Set<String> OF_PROCESS = Set.of(
+            "reknit/jmx/enabled",
+            "reknit/metrics/exact",
+            "reknit/telemetry",
+            "reknit/threads/max",
+            "reknit/threads/most");
 
     /**
      * Takes a key apart. Whether there are such a class and method is not looked at.

@@ -71,7 +71,12 @@ public final class Distribution {
         return max;
     }
 
-    /** How many values are at most a limit; those in the limit's own bucket count if its middle is. */
+    /**
+     * Returns the number of values up to a limit. The limit's own bucket counts if its middle is within it.
+     *
+     * @deprecated sum the {@link #buckets} instead
+     */
+    @Deprecated
     public long countAtMost(long limit) {
         long found = 0;
         for (Bucket each : buckets()) {

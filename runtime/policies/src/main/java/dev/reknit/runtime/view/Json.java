@@ -4,23 +4,35 @@ import java.lang.reflect.RecordComponent;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records, maps, lists, texts, numbers, truth values and null as JSON (RFC 8259), in one line.
+ * Writes records, maps, lists, strings, numbers, booleans and null as JSON (RFC 8259).
  *
  * @hidden Internal; not part of the API.
  */
 public final class Json {
     private final StringBuilder text = new StringBuilder();
+    private final boolean indented;
+    private int depth;
 
-    private Json() {}
+    private Json(boolean indented) {
+        this.indented = indented;
+    }
 
-    /** Writes a value and all that is in it. */
+    /** Writes a value on one line. */
     public static String of(@Nullable Object value) {
-        Json json = new Json();
+        Json json = new Json(false);
         json.value(value);
         return json.text.toString();
+    }
+
+    /** Writes a value with one member per line, and a final line break. */
+    public static String indented(@Nullable Object value) {
+        Json json = new Json(true);
+        json.value(value);
+        return json.text.append('\n').toString();
     }
 
     private void value(@Nullable Object value) {
@@ -29,7 +41,7 @@ public final class Json {
         } else if (value instanceof Map<?, ?> map) {
             object(map);
         } else if (value instanceof Iterable<?> elements) {
-            array(elements);
+            members('[', elements.iterator(), ']', this::value);
         } else if (value == null || value instanceof Boolean || isNumber(value)) {
             text.append(value);
         } else {
@@ -55,26 +67,32 @@ public final class Json {
     }
 
     private void object(Map<?, ?> map) {
-        text.append('{');
-        Iterator<? extends Map.Entry<?, ?>> entries = map.entrySet().iterator();
-        while (entries.hasNext()) {
-            Map.Entry<?, ?> each = entries.next();
+        members('{', map.entrySet().iterator(), '}', each -> {
             quoted(String.valueOf(each.getKey()));
-            text.append(':');
+            text.append(indented ? ": " : ":");
             value(each.getValue());
-            text.append(entries.hasNext() ? "," : "");
-        }
-        text.append('}');
+        });
     }
 
-    private void array(Iterable<?> elements) {
-        text.append('[');
-        Iterator<?> each = elements.iterator();
-        while (each.hasNext()) {
-            value(each.next());
-            text.append(each.hasNext() ? "," : "");
+    private <E> void members(char open, Iterator<E> members, char close, Consumer<E> writer) {
+        text.append(open);
+        if (members.hasNext()) {
+            depth++;
+            do {
+                newLine();
+                writer.accept(members.next());
+                text.append(members.hasNext() ? "," : "");
+            } while (members.hasNext());
+            depth--;
+            newLine();
         }
-        text.append(']');
+        text.append(close);
+    }
+
+    private void newLine() {
+        if (indented) {
+            text.append('\n').append("  ".repeat(depth));
+        }
     }
 
     /** Whether a letter is half of one that is not whole, and cannot be written in UTF-8. */

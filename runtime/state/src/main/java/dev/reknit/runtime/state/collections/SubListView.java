@@ -1,0 +1,120 @@
+package dev.reknit.runtime.state.collections;
+
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.RandomAccess;
+import java.util.Spliterator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The operations that the sublists of all tracked lists delegate to the JDK's sublist in the same way. */
+abstract class SubListView<E extends @Nullable Object> extends AbstractList<E> implements RandomAccess {
+    private final List<E> owner;
+
+    /** The JDK's sublist. It adds and removes through the methods of the owner, which log the change. */
+    final List<E> under;
+
+    SubListView(List<E> owner, List<E> under) {
+        this.owner = owner;
+        this.under = under;
+    }
+
+    /** Returns the owner's tracker for the elements that are handed out. */
+    abstract Elements elements();
+
+    @Override
+    public int size() {
+        return under.size();
+    }
+
+    @Override
+    public E get(int index) {
+        return elements().out(under.get(index));
+    }
+
+    @Override
+    public boolean contains(@Nullable Object o) {
+        return under.contains(o);
+    }
+
+    @Override
+    public int indexOf(@Nullable Object o) {
+        return under.indexOf(o);
+    }
+
+    @Override
+    public int lastIndexOf(@Nullable Object o) {
+        return under.lastIndexOf(o);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object o) {
+        return o == this || under.equals(o);
+    }
+
+    @Override
+    public int hashCode() {
+        return under.hashCode();
+    }
+
+    @Override
+    public @Nullable Object[] toArray() {
+        return elements().allOut(under.toArray());
+    }
+
+    @Override
+    public <T extends @Nullable Object> T[] toArray(T[] a) {
+        allOut();
+        return under.toArray(a);
+    }
+
+    @Override
+    public void forEach(Consumer<? super E> action) {
+        allOut();
+        under.forEach(action);
+    }
+
+    final void allOut() {
+        if (elements().anyCopied()) {
+            elements().allOut(under.toArray());
+        }
+    }
+
+    @Override
+    public Iterator<E> iterator() {
+        return listIterator(0);
+    }
+
+    @Override
+    public ListIterator<E> listIterator(int index) {
+        return new ElementIterator<>(under.listIterator(index), elements());
+    }
+
+    @Override
+    public Spliterator<E> spliterator() {
+        return new ElementSpliterator<>(under.spliterator(), elements(), owner);
+    }
+
+    @Override
+    public void add(int index, E element) {
+        under.add(index, element);
+    }
+
+    @Override
+    public E remove(int index) {
+        return under.remove(index);
+    }
+
+    @Override
+    public boolean addAll(Collection<? extends E> c) {
+        return under.addAll(c);
+    }
+
+    @Override
+    public boolean addAll(int index, Collection<? extends E> c) {
+        return under.addAll(index, c);
+    }
+}
