@@ -21,6 +21,7 @@
         <module>by-ajc</module>
         <module>by-aspectj-agent</module>
         <module>languages</module>
+        <module>manual</module>
         <module>programs</module>
         <module>releases</module>
         <module>remote</module>

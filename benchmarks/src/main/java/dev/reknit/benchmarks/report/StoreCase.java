@@ -68,7 +68,7 @@ record StoreCase(String benchmark, String method, int threads, int entries) {
         return switch (benchmark) {
             case "Append" -> "durable appends in a second, " + callers();
             case "Async" -> "appends in a second that nobody waits for, " + callers();
-            case "Lag" -> "how long such a record is not safe yet";
+            case "Lag" -> "time until such a record is durable";
             case "Transfer" ->
                 method.equals("one") ? "one account changed, and synced" : "two accounts changed together, and synced";
             case "Replay" -> String.format(Locale.ROOT, "replay of %,d records, warm", entries);
@@ -79,7 +79,7 @@ record StoreCase(String benchmark, String method, int threads, int entries) {
                 String.format(
                         Locale.ROOT,
                         method.equals("write")
-                                ? "snapshot of %,d entries, written and forced"
+                                ? "snapshot of %,d entries, written and synced"
                                 : "snapshot of %,d entries, loaded",
                         entries);
         };
@@ -88,13 +88,13 @@ record StoreCase(String benchmark, String method, int threads, int entries) {
     private String ofObject() {
         String text = switch (method) {
             case "call" -> "journaled call that puts into a map, and does not wait for the disk";
-            case "increment" -> "checkpoint of 1,000 changes in %,d entries, until it is safe";
+            case "increment" -> "checkpoint of 1,000 changes in %,d entries, until durable";
             case "incrementPause" -> "how long calls wait for it";
             case "merged" -> "the one checkpoint in 33 that is merged with those before it";
-            case "full" -> "first checkpoint of %,d entries, until it is safe";
+            case "full" -> "first checkpoint of %,d entries, until durable";
             case "fullPause" -> "how long calls wait for the first checkpoint";
             case "recover" -> "object constructed from a checkpoint of %,d entries";
-            default -> "object constructed by repeating %,d journaled calls";
+            default -> "object constructed by replaying %,d journaled calls";
         };
         return String.format(Locale.ROOT, text, entries);
     }

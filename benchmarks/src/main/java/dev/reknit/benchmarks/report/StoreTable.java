@@ -53,7 +53,7 @@ final class StoreTable {
                                 lines("Replay", "read")),
                         new Picture(
                                 "snapshot-sizes.svg",
-                                new SizePlot.Words("Snapshot, written and forced", "entries of the map", "time"),
+                                new SizePlot.Words("Snapshot, written and synced", "entries of the map", "time"),
                                 lines("Snapshot", "write")))
                 .stream()
                 .filter(each -> each.lines().values().stream().anyMatch(line -> line.size() > 1))

@@ -81,7 +81,7 @@ class ReportTest {
                 result("StoreSnapshotBenchmark.write", "Reknit", 1_000_000, 0, 112_000_000),
                 result("StoreSnapshotBenchmark.write", "Reknit", 1_000_000, 0, 120_000_000));
 
-        assertThat(Files.readString(page)).contains("written and forced | 112 ms |");
+        assertThat(Files.readString(page)).contains("written and synced | 112 ms |");
     }
 
     @Test

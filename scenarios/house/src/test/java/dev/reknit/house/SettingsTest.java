@@ -2,8 +2,6 @@ package dev.reknit.house;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.runtime.store.FolderStoreProvider;
-import dev.reknit.runtime.store.FolderStoreSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -12,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,11 +23,7 @@ class SettingsTest {
             "@Parameter(?:\\(([^)]*)\\))?(?:\\s*@SuppressWarnings[^\\n]*)?\\s*private (?:@Nullable )?[\\w<>]+ (\\w+)");
     private static final Pattern VALUE = Pattern.compile("(?:property|defaultValue) = \"(reknit\\.\\w+|true|false)\"");
     private static final Pattern JOINED = Pattern.compile("\"\\s*\\+\\s*\"");
-    private static final Pattern WORD = Pattern.compile("String [A-Z_]+ = \"(\\w+)\"");
     private static final Pattern OPTIONS = Pattern.compile("ALLOWED = \"([^\"]+)\"");
-
-    /** What each store knows, besides the words of its kind. */
-    private static final Set<String> OF_ALL_STORES = Set.of("type", "onFailure", "skipEntries", "giveUp");
 
     @Test
     void parametersOfThePlugin() throws IOException {
@@ -70,31 +63,13 @@ class SettingsTest {
     }
 
     @Test
-    void wordsOfStores() throws IOException {
-        Set<String> folder = new TreeSet<>(OF_ALL_STORES);
-        folder.addAll(new FolderStoreProvider().words());
-        Set<String> database = new TreeSet<>(FolderStoreSettings.WORDS);
-        WORD.matcher(text("extensions/jdbc/src/main/java/dev/reknit/jdbc/JdbcStoreProvider.java")
-                        + text("extensions/jdbc/src/main/java/dev/reknit/jdbc/ConnectionSettings.java"))
-                .results()
-                .forEach(each -> database.add(each.group(1)));
-        assertThat(database).contains("url");
-        assertThat(firstCells("docs/configuration.md", "| word | meaning |"))
-                .containsExactlyInAnyOrderElementsOf(folder);
-        assertThat(firstCells("docs/database.md", "| property | default | meaning |"))
-                .containsAll(database)
-                .isSubsetOf(
-                        Stream.concat(database.stream(), OF_ALL_STORES.stream()).toList());
-    }
-
-    @Test
     void messagesOnThePageOnErrors() throws IOException {
         String texts = House.sources(".java").stream()
                 .filter(each -> each.path().contains("/src/main/"))
                 .map(each -> JOINED.matcher(each.text()).replaceAll(""))
                 .collect(Collectors.joining());
-        List<String> cells = firstCells("docs/troubleshooting.md", "| message | cause and cure |");
-        cells.addAll(firstCells("docs/troubleshooting.md", "| error | cause and cure |"));
+        List<String> cells = firstCells("docs/troubleshooting.md", "| message | cause and fix |");
+        cells.addAll(firstCells("docs/troubleshooting.md", "| error | cause and fix |"));
         List<String> messages = cells.stream()
                 .filter(each -> each.contains(" ") && !each.startsWith("Sharing is only")) // the JVM's
                 .toList();

@@ -49,7 +49,7 @@ class ManualTest {
         List<String> names = new ArrayList<>();
         for (String row : table.split("\\n")) {
             Matcher code = CODE.matcher(row.substring(row.indexOf('|', 1)));
-            while (!row.contains("classes of") && code.find()) {
+            while (!row.contains("third-party classes") && code.find()) {
                 names.add(code.group(1));
             }
         }

@@ -1,0 +1,160 @@
+package dev.reknit.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.cli.Reknit;
+import dev.reknit.runtime.Parts;
+import dev.reknit.runtime.lock.LeaseStoreProvider;
+import dev.reknit.runtime.store.Stores;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.Command;
+
+/** Checks the reference pages against the code. Events and meters have their own tests. */
+class ReferenceTest {
+    private final Page properties = Page.of("properties.md");
+
+    @Test
+    void storeProperties_areThoseOfAllProviders() {
+        assertThat(properties.section("Stores").names()).hasSameElementsAs(Stores.words(null));
+    }
+
+    @Test
+    void backupAndShippingProperties_areThoseThatAreRead() throws Exception {
+        assertThat(properties.section("Backups").names())
+                .hasSameElementsAs(strings("runtime.durable.BackupSchedule.WORDS"));
+        assertThat(properties.section("Log shipping").names())
+                .hasSameElementsAs(strings("runtime.shipping.ShippingSettings.WORDS"));
+    }
+
+    @Test
+    void lockProperties_areThoseOfAllProviders() {
+        Set<String> known = new HashSet<>(Set.of("type", "folder"));
+        Parts.of(LeaseStoreProvider.class).forEach(each -> known.addAll(each.words()));
+        assertThat(properties.section("Locks").names()).hasSameElementsAs(known);
+    }
+
+    @Test
+    void processAndDatabaseProperties_areThoseThatAreRead() throws Exception {
+        List<String> known = new ArrayList<>(strings("runtime.config.Key.OWN"));
+        known.addAll(strings("runtime.config.Key.OF_PROCESS"));
+        assertThat(properties.section("Process").names()).hasSameElementsAs(known);
+        assertThat(List.<Object>copyOf(properties.section("Databases").names()))
+                .containsOnly(constant("jdbc.JdbcSettings.CREATE"), constant("jdbc.JdbcSettings.TIMEOUT"));
+    }
+
+    @Test
+    void stateAnnotations_areListedWithTheirDefaults() {
+        Map<String, String> declared = new HashMap<>();
+        for (Class<?> annotation : List.of(Checkpointed.class, Journaled.class, Atomic.class)) {
+            for (Method each : annotation.getDeclaredMethods()) {
+                declared.put(annotation.getSimpleName() + "." + each.getName(), text(each.getDefaultValue()));
+            }
+        }
+        Map<String, String> listed = new HashMap<>();
+        for (List<String> row :
+                properties.section("Attributes of the state annotations").rows()) {
+            if (row.get(0).startsWith("`")) {
+                // An empty default is described in words.
+                listed.put(
+                        row.get(0).replace("`", ""),
+                        row.get(2).startsWith("`") ? row.get(2).replace("`", "") : "");
+            }
+        }
+        assertThat(listed).isEqualTo(declared);
+    }
+
+    private static String text(Object value) {
+        if (value instanceof Class<?>[] classes) {
+            return classes.length == 0 ? "" : classes[0].getSimpleName();
+        }
+        return value instanceof Enum<?> constant ? constant.name() : value.toString();
+    }
+
+    @Test
+    void commands_areThoseOfTheCommandLine() {
+        List<String> commands = Stream.of(
+                        Reknit.class.getAnnotation(Command.class).subcommands())
+                .map(each -> each.getAnnotation(Command.class).name())
+                .toList();
+        assertThat(Page.of("cli.md").section("Commands").names())
+                .map(each -> each.split(" ")[0])
+                .hasSameElementsAs(commands);
+    }
+
+    @Test
+    void everyArtifact_hasAMaturity() {
+        assertThat(Page.of("compatibility.md").section("Maturity").names())
+                .hasSameElementsAs(
+                        Page.of("installation.md").section("Artifacts").names());
+    }
+
+    @Test
+    void codesAndMetersInTheGuides_areInTheirReferences() {
+        assertThat(Page.of("troubleshooting.md")
+                        .section("Log codes that need action")
+                        .names())
+                .isNotEmpty()
+                .isSubsetOf(Page.of("events.md").names());
+        assertThat(Page.of("production.md").names())
+                .isNotEmpty()
+                .isSubsetOf(Page.of("metrics.md").names());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            permits of a bulkhead                 | runtime.bulkhead.BulkheadNumbers.MOST
+            outcomes in a breaker                 | runtime.circuitbreaker.BreakerNumbers.MOST_CALLS
+            keys of a circuit breaker             | runtime.circuitbreaker.BreakerGroup.MOST_KEYS
+            permits of a rolling rate limit       | runtime.ratelimit.RateLimitNumbers.MOST_ROLLING
+            threads for attempts                  | runtime.time.WorkerPool.DEFAULT_MOST
+            bytes that a retry rewinds            | runtime.input.Position.MOST_KEPT
+            characters in a lock name             | runtime.lock.LockNumbers.LONGEST_NAME
+            characters in a lock key              | runtime.scope.Keys.MAX_LENGTH
+            bytes in a journal segment            | runtime.store.LogSettings.LARGEST_SEGMENT
+            bytes in an encryption key            | runtime.store.StoreEncryption.LONGEST_ID
+            mutable elements of a final           | runtime.encoding.FixedParts.MOST_OF_SET
+            bytes in a replicated call            | cluster.RatisSettings.MOST_BYTES
+            names in a quorum                     | runtime.quorum.Acceptor.MOST_NAMES
+            characters in a quorum value          | runtime.quorum.Quorum.LONGEST_VALUE
+            events retained                       | runtime.jmx.LatestEvents.MOST
+            objects that methods have returned    | runtime.durable.changes.HandedOutParts.MOST
+            objects that calls have stored        | runtime.durable.changes.GivenParts.MOST
+            elements of a watched                 | runtime.durable.changes.HandedOutParts.MOST_ELEMENTS
+            references searched                   | runtime.state.KeptParts.MAX_REFERENCES
+            seconds that shutdown waits           | runtime.durable.checkpoint.CheckpointTask.LONGEST_CLOSING_SECONDS
+            waits for an outbox                   | runtime.durable.Delivery.LONGEST_WAIT_SECONDS
+            """)
+    void limit_isThatOfTheCode(String quantity, String constant) throws Exception {
+        assertThat(Page.of("limits.md").rows())
+                .filteredOn(row -> row.get(0).contains(quantity))
+                .map(row -> row.get(1))
+                .containsExactly(String.format(Locale.ROOT, "%,d", constant(constant)));
+    }
+
+    private static List<String> strings(String name) throws ReflectiveOperationException {
+        return ((Collection<?>) constant(name)).stream().map(String::valueOf).toList();
+    }
+
+    private static Object constant(String name) throws ReflectiveOperationException {
+        int dot = name.lastIndexOf('.');
+        Field field = Class.forName("dev.reknit." + name.substring(0, dot)).getDeclaredField(name.substring(dot + 1));
+        field.setAccessible(true);
+        return field.get(null);
+    }
+}
