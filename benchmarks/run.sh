@@ -132,6 +132,9 @@ fi
 if [ -n "$(selected DatabaseBenchmark || true)" ]; then
     "${java[@]}" dev.reknit.benchmarks.database.DatabaseBenchmark 30
 fi
+if [ -n "$(selected ColdStartBenchmark || true)" ]; then
+    "${java[@]}" dev.reknit.benchmarks.startup.ColdStartBenchmark "$results/cold-start.json" target 15
+fi
 if [ -n "$(selected StartupBenchmark || true)" ]; then
     "${one_core[@]}" "${java[@]}" dev.reknit.benchmarks.startup.StartupBenchmark \
         "$results/startup.json" ../agent/target/reknit-agent.jar 5000 7

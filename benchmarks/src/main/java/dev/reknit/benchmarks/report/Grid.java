@@ -23,7 +23,9 @@ final class Grid {
         rows.computeIfAbsent(row, any -> new LinkedHashMap<>()).putIfAbsent(column, cell);
     }
 
-    String markdown(String corner) {
+    boolean isEmpty() { return rows.isEmpty(); }
+
+String markdown(String corner) {
         Set<String> ordered = new LinkedHashSet<>(limits);
         ordered.retainAll(columns);
         columns.stream().filter(each -> each.equals(Java.OURS)).forEach(ordered::add);

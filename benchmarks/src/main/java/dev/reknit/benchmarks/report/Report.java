@@ -1,5 +1,6 @@
 package dev.reknit.benchmarks.report;
 
+import dev.reknit.benchmarks.startup.ColdStartBenchmark;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -18,7 +19,8 @@ import java.util.stream.Stream;
 public final class Report {
     private static final String CALLS = "figures";
     private static final String STARTUP = "figures of the start";
-    private static final String STATE = "figures of state";
+    private static final String COLD = "figures of the cold start";
+private static final String STATE = "figures of state";
     private static final String STORE = "figures of the store";
     private static final String PLOT = "state-sizes.svg";
     private static final SizePlot.Words WORDS =
@@ -27,7 +29,8 @@ public final class Report {
     private final List<String> javas = new ArrayList<>();
     private final CallTable calls = new CallTable();
     private final StartupTable startup = new StartupTable();
-    private final StateTable state = new StateTable();
+    private final Grid cold = new Grid();
+private final StateTable state = new StateTable();
     private final StoreTable store = new StoreTable();
 
     private Report() {}
@@ -60,14 +63,14 @@ public final class Report {
 
     private void read(Path folder, Java java) throws IOException {
         ObjectMapper json = new ObjectMapper();
-        for (Path file : files(folder)) {
+        for (Path file : files(folder)) { if (Files.isDirectory(file)) { continue; }
             JsonNode content = json.readTree(file.toFile());
             if (file.endsWith("startup.json")) {
                 startup.add(content, java);
                 continue;
             }
             for (JsonNode each : content) {
-                if (StateCase.isOne(each)) {
+                if (file.endsWith("cold-start.json")) { addColdStart(json.treeToValue(each, ColdStartBenchmark.Case.class), java); } else if (StateCase.isOne(each)) {
                     state.add(each, java);
                 } else if (StoreCase.isOne(each)) {
                     store.add(each, java);
@@ -78,7 +81,10 @@ public final class Report {
         }
     }
 
-    private static String name(Path folder) {
+    private void addColdStart(ColdStartBenchmark.Case measured, Java java) {
+cold.put(measured.use() + (java.isFirst() ? "" : ", JDK " + java.version()), measured.by(), Markdown.number(Markdown.median(measured.nanos()) / 1e6)); }
+
+private static String name(Path folder) {
         return folder.getFileName().toString();
     }
 
@@ -86,8 +92,7 @@ public final class Report {
         if (!calls.isEmpty()) {
             replace(page, CALLS, made("") + calls.markdown());
         }
-        if (!startup.isEmpty()) {
-            replace(page, STARTUP, made("") + startup.markdown());
+        if (!cold.isEmpty()) { replace(page, COLD, made("") + cold.markdown("ms")); } if (!startup.isEmpty()) { replace(page, STARTUP, made("") + startup.markdown());
         }
         if (!state.isEmpty()) {
             boolean drawn = draw(page.resolveSibling(PLOT), WORDS, state.sizes());
@@ -108,8 +113,7 @@ public final class Report {
         if (!calls.isEmpty()) {
             System.out.println(made("") + calls.markdown());
         }
-        if (!startup.isEmpty()) {
-            System.out.println(made("") + startup.markdown());
+        if (!cold.isEmpty()) { System.out.println(made("") + cold.markdown("ms")); } if (!startup.isEmpty()) { System.out.println(made("") + startup.markdown());
         }
         if (!state.isEmpty()) {
             System.out.println(made(state.options()) + state.markdown());

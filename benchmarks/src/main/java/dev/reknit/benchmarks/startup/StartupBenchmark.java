@@ -20,7 +20,7 @@ import org.aspectj.weaver.loadtime.Agent;
  * says itself of its processor time and peak memory.
  */
 public final class StartupBenchmark {
-    private static final int[] ANNOTATED = {1, 200};
+    private static final int MANY = 200;
     private static final int RULES = 20;
 
     private StartupBenchmark() {}
@@ -38,18 +38,23 @@ public final class StartupBenchmark {
     public record Runs(
             int classes, int annotated, String agent, List<Long> millis, List<Long> cpuMillis, List<Long> peakKb) {}
 
-    /** Takes the JSON file to write, our agent's jar, the number of classes, and the number of rounds. */
+    /**
+     * Takes the JSON file to write, our agent's jar, the number of classes, and the number of rounds. With {@code brief}
+     * after these, it compares only our agent with none, for 200 annotated classes.
+     */
     public static void main(String[] arguments) throws Exception {
         Path results = Path.of(arguments[0]).toAbsolutePath();
         Path reknit = Path.of(arguments[1]);
         int classes = Integer.parseInt(arguments[2]);
         int rounds = Integer.parseInt(arguments[3]);
         StartupJars jars = new StartupJars(results.resolveSibling("startup"));
-        List<Runs> all = new ArrayList<>();
-        for (int annotated : ANNOTATED) {
-            all.addAll(runs(commands(jars, jars.program(classes, annotated), reknit), classes, annotated, rounds));
-        }
-        if (Files.exists(reknit)) {
+        boolean brief = arguments.length > 4 && arguments[4].equals("brief");
+List<Runs> all = new ArrayList<>();
+for (int annotated : brief ? List.of(MANY) : List.of(1, MANY)) {
+Map<String, List<String>> commands = commands(jars, jars.program(classes, annotated), reknit);
+if (brief) { commands.keySet().retainAll(List.of("none", "Reknit")); }
+all.addAll(runs(commands, classes, annotated, rounds)); }
+if (!brief && Files.exists(reknit)) {
             all.addAll(runs(withRules(jars.program(2 * classes, 1), reknit, results), 2 * classes, 1, rounds));
         }
         new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(results.toFile(), all);

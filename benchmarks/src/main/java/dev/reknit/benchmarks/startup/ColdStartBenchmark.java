@@ -1,0 +1,83 @@
+package dev.reknit.benchmarks.startup;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Runs each contender of {@link FirstUse} in new processes, by turns, with only its own libraries. */
+public final class ColdStartBenchmark {
+    private static final String LOGGING = "slf4j-api|logback-";
+    private static final String REKNIT = "reknit-(annotations|policies|state|store|backup|shipping|durable)|/(annotations|runtime/\\w+)/target/|caffeine";
+    private static final String RESILIENCE4J = "resilience4j-(core|retry|circuitbreaker)";
+
+    private static final String SUCCEEDS = "first call, succeeds";
+    private static final String FAILS = "first call, fails once";
+    private static final String STORE = "opening a store, and one durable change";
+
+    private ColdStartBenchmark() {}
+
+    /**
+     * One cell of the table.
+     *
+     * @param libraries a regular expression that finds the contender's entries of the class path
+     * @param arguments those of {@link FirstUse}
+     * @param nanos the result of each round
+     */
+    public record Case(String use, String by, String libraries, List<String> arguments, List<Long> nanos) {
+        private static Case of(String use, String by, String libraries, String... arguments) {
+            return new Case(use, by, libraries, List.of(arguments), new ArrayList<>());
+        }
+    }
+
+    /** Takes the JSON file to write, a directory for the stores, which the first round creates, and the number of rounds. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        List<Case> cases = List.of(
+                Case.of(SUCCEEDS, "Reknit", REKNIT, "Reknit", "0"),
+                Case.of(SUCCEEDS, "Resilience4j", RESILIENCE4J, "Resilience4j", "0"),
+                Case.of(SUCCEEDS, "Failsafe", "/failsafe-", "Failsafe", "0"),
+                Case.of(FAILS, "Reknit", REKNIT, "Reknit", "1"),
+                Case.of(FAILS, "Resilience4j", RESILIENCE4J, "Resilience4j", "1"),
+                Case.of(FAILS, "Failsafe", "/failsafe-", "Failsafe", "1"),
+                Case.of(STORE, "Reknit", REKNIT, "Reknit store", "0"),
+                Case.of(STORE, "H2", "/h2-", "H2", "0"),
+                Case.of(STORE, "SQLite", "sqlite-jdbc", "SQLite", "0"));
+        Path directory = Files.createTempDirectory(Path.of(arguments[1]), "cold-start");
+        for (int round = 0; round < Integer.parseInt(arguments[2]); round++) {
+            for (Case each : cases) {
+                each.nanos().add(run(each, directory));
+            }
+        }
+        new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(new File(arguments[0]), cases);
+    }
+
+    private static long run(Case measured, Path directory) throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = new ArrayList<>(List.of(java, "-cp", classPath(measured), FirstUse.class.getName()));
+        command.addAll(measured.arguments());
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        // The variables of run.sh would count as configuration.
+        builder.environment().keySet().removeIf(each -> each.startsWith("REKNIT_BENCH_"));
+        Process process = builder.redirectError(Redirect.INHERIT).start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        if (process.waitFor() != 0) {
+            throw new IllegalStateException("exit code " + process.exitValue() + " of " + String.join(" ", command));
+        }
+        return Long.parseLong(printed.substring(printed.lastIndexOf('\n') + 1));
+    }
+
+    private static String classPath(Case measured) {
+        Pattern wanted = Pattern.compile(LOGGING + "|" + measured.libraries());
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(each -> wanted.matcher(each.replace(File.separatorChar, '/')).find())
+                .collect(Collectors.joining(File.pathSeparator, StartupJars.location(FirstUse.class) + File.pathSeparator, ""));
+    }
+}

@@ -1,0 +1,17 @@
+package dev.reknit.benchmarks.startup;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The durable object of {@link FirstUse}. Nested there, it would have all contenders woven for rollback. */
+@Checkpointed(name = "counters")
+final class DurableCounters {
+    private final Map<String, Long> totals = new HashMap<>();
+
+    @Journaled
+    void add(String name) {
+        totals.put(name, totals.getOrDefault(name, 0L) + 1);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.reknit.benchmarks.startup;
+
+import dev.failsafe.Failsafe;
+import dev.failsafe.RetryPolicy;
+import dev.reknit.Checkpointed;
+import dev.reknit.CircuitBreaker;
+import dev.reknit.Journaled;
+import dev.reknit.Retry;
+import io.github.resilience4j.retry.RetryConfig;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.slf4j.LoggerFactory;
+
+/** A process that initializes its logging, uses one library for the first time, and prints the nanoseconds of that use. */
+public final class FirstUse {
+    private static int failures;
+
+    private FirstUse() {}
+
+    /** Takes the contender, and how many attempts of a call fail. Stores are in the working directory. */
+    public static void main(String[] arguments) throws Exception {
+        failures = Integer.parseInt(arguments[1]);
+        LoggerFactory.getLogger(FirstUse.class).info("started");
+        long begin = System.nanoTime();
+        switch (arguments[0]) {
+            case "Reknit" -> new WithReknit().call();
+            case "Resilience4j" -> WithResilience4j.call();
+            case "Failsafe" -> WithFailsafe.call();
+            case "Reknit store" -> new DurableCounters().add("visits");
+            case "SQLite" -> WithJdbc.add("jdbc:sqlite:sqlite");
+            case "H2" -> WithJdbc.add("jdbc:h2:./h2", "CHECKPOINT SYNC");
+            default -> throw new IllegalArgumentException("unknown contender: " + arguments[0]);
+        }
+        System.out.println(System.nanoTime() - begin);
+    }
+
+    private static String work() throws IOException {
+        if (failures-- > 0) {
+            throw new IOException("unavailable");
+        }
+        return "done";
+    }
+
+    static final class WithReknit {
+        @Retry(jitter = 0)
+        @CircuitBreaker
+        String call() throws IOException {
+            return work();
+        }
+    }
+
+    static final class WithResilience4j {
+        static String call() throws Exception {
+            var breaker = io.github.resilience4j.circuitbreaker.CircuitBreaker.ofDefaults("work");
+            var retry = io.github.resilience4j.retry.Retry.of(
+                    "work", RetryConfig.custom().waitDuration(Duration.ZERO).build());
+            return retry.executeCallable(breaker.decorateCallable(FirstUse::work));
+        }
+    }
+
+    static final class WithFailsafe {
+        static String call() {
+            var breaker = dev.failsafe.CircuitBreaker.<String>builder()
+                    .withFailureThreshold(10, 20)
+                    .build();
+            return Failsafe.with(RetryPolicy.<String>ofDefaults())
+                    .compose(breaker)
+                    .get(FirstUse::work);
+        }
+    }
+
+    
+
+    static final class WithJdbc {
+        static void add(String url, String... afterwards) throws SQLException {
+            // Left open, as Reknit's store is: closing is not measured.
+            Connection connection = DriverManager.getConnection(url);
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("CREATE TABLE IF NOT EXISTS counters AS SELECT 'visits' AS name, 0 AS total");
+                statement.execute("UPDATE counters SET total = total + 1 WHERE name = 'visits'");
+                for (String each : afterwards) {
+                    statement.execute(each);
+                }
+            }
+        }
+    }
+}
