@@ -72,6 +72,7 @@
                 <configuration>
                     <includes>
                         <include>dev.reknit.runtime.AnnotationPlacesTest</include>
+                        <include>dev.reknit.runtime.ColdStartTest</include>
                         <include>dev.reknit.runtime.SetupErrorsTest</include>
                         <include>dev.reknit.runtime.StatePlacesTest</include>
                         <include>dev.reknit.runtime.TranslatingFutureTest</include>

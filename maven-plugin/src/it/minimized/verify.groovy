@@ -45,7 +45,7 @@ def assertFailures = { List lines, List reasons ->
 }
 
 strip('no-policy', ['dev/reknit/runtime/retry/RetryFactory'])
-assertFailures(run('no-policy', [], 'retry retry cached guard'), ['retry.RetryFactory is missing'] * 4)
+assertFailures(run('no-policy', [], 'retry retry guard'), ['retry.RetryFactory is missing'] * 3)
 
 strip('no-parts', ['backup/BackedUpFactory', 'state/AlternateScope', 'shipping/ShippingDecorator',
                    'shipping/StandbyStoreProvider'].collect { "dev/reknit/runtime/$it" } +

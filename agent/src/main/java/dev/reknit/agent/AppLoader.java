@@ -34,6 +34,11 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private volatile @Nullable Boolean seesRuntime;
     private volatile @Nullable Weaver weaver;
 
+    /** Several steps of weaving a class read its superclass in a row, and each read searches all modules of the JDK. */
+    private volatile @Nullable ClassFile lastRead;
+
+    private record ClassFile(String name, byte[] bytes) {}
+
     AppLoader(ClassLoader loader, RuleFiles rules, AppLoaders all) {
         this.loader = new WeakReference<>(loader);
         this.rules = rules;
@@ -145,8 +150,17 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         if (from == null) {
             return null;
         }
+        ClassFile last = lastRead;
+        if (last != null && last.name().equals(name)) {
+            return last.bytes();
+        }
         try (InputStream in = from.getResourceAsStream(name + ".class")) {
-            return in == null ? null : in.readAllBytes();
+            if (in == null) {
+                return null;
+            }
+            byte[] bytes = in.readAllBytes();
+            lastRead = new ClassFile(name, bytes);
+            return bytes;
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read " + name + ".class", failure);
         }

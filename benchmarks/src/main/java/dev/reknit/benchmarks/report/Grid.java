@@ -23,9 +23,11 @@ final class Grid {
         rows.computeIfAbsent(row, any -> new LinkedHashMap<>()).putIfAbsent(column, cell);
     }
 
-    boolean isEmpty() { return rows.isEmpty(); }
+    boolean isEmpty() {
+        return rows.isEmpty();
+    }
 
-String markdown(String corner) {
+    String markdown(String corner) {
         Set<String> ordered = new LinkedHashSet<>(limits);
         ordered.retainAll(columns);
         columns.stream().filter(each -> each.equals(Java.OURS)).forEach(ordered::add);

@@ -1,8 +1,8 @@
 package dev.reknit.benchmarks.report;
 
-import dev.reknit.benchmarks.startup.ColdStartBenchmark;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.reknit.benchmarks.startup.ColdStartBenchmark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ public final class Report {
     private static final String CALLS = "figures";
     private static final String STARTUP = "figures of the start";
     private static final String COLD = "figures of the cold start";
-private static final String STATE = "figures of state";
+    private static final String STATE = "figures of state";
     private static final String STORE = "figures of the store";
     private static final String PLOT = "state-sizes.svg";
     private static final SizePlot.Words WORDS =
@@ -30,7 +30,7 @@ private static final String STATE = "figures of state";
     private final CallTable calls = new CallTable();
     private final StartupTable startup = new StartupTable();
     private final Grid cold = new Grid();
-private final StateTable state = new StateTable();
+    private final StateTable state = new StateTable();
     private final StoreTable store = new StoreTable();
 
     private Report() {}
@@ -63,14 +63,19 @@ private final StateTable state = new StateTable();
 
     private void read(Path folder, Java java) throws IOException {
         ObjectMapper json = new ObjectMapper();
-        for (Path file : files(folder)) { if (Files.isDirectory(file)) { continue; }
+        for (Path file : files(folder)) {
+            if (Files.isDirectory(file)) {
+                continue;
+            }
             JsonNode content = json.readTree(file.toFile());
             if (file.endsWith("startup.json")) {
                 startup.add(content, java);
                 continue;
             }
             for (JsonNode each : content) {
-                if (file.endsWith("cold-start.json")) { addColdStart(json.treeToValue(each, ColdStartBenchmark.Case.class), java); } else if (StateCase.isOne(each)) {
+                if (file.endsWith("cold-start.json")) {
+                    addColdStart(json.treeToValue(each, ColdStartBenchmark.Case.class), java);
+                } else if (StateCase.isOne(each)) {
                     state.add(each, java);
                 } else if (StoreCase.isOne(each)) {
                     store.add(each, java);
@@ -82,9 +87,13 @@ private final StateTable state = new StateTable();
     }
 
     private void addColdStart(ColdStartBenchmark.Case measured, Java java) {
-cold.put(measured.use() + (java.isFirst() ? "" : ", JDK " + java.version()), measured.by(), Markdown.number(Markdown.median(measured.nanos()) / 1e6)); }
+        cold.put(
+                measured.use() + (java.isFirst() ? "" : ", JDK " + java.version()),
+                measured.by(),
+                Markdown.number(Markdown.median(measured.nanos()) / 1e6));
+    }
 
-private static String name(Path folder) {
+    private static String name(Path folder) {
         return folder.getFileName().toString();
     }
 
@@ -92,7 +101,11 @@ private static String name(Path folder) {
         if (!calls.isEmpty()) {
             replace(page, CALLS, made("") + calls.markdown());
         }
-        if (!cold.isEmpty()) { replace(page, COLD, made("") + cold.markdown("ms")); } if (!startup.isEmpty()) { replace(page, STARTUP, made("") + startup.markdown());
+        if (!cold.isEmpty()) {
+            replace(page, COLD, made("") + cold.markdown("ms"));
+        }
+        if (!startup.isEmpty()) {
+            replace(page, STARTUP, made("") + startup.markdown());
         }
         if (!state.isEmpty()) {
             boolean drawn = draw(page.resolveSibling(PLOT), WORDS, state.sizes());
@@ -113,7 +126,11 @@ private static String name(Path folder) {
         if (!calls.isEmpty()) {
             System.out.println(made("") + calls.markdown());
         }
-        if (!cold.isEmpty()) { System.out.println(made("") + cold.markdown("ms")); } if (!startup.isEmpty()) { System.out.println(made("") + startup.markdown());
+        if (!cold.isEmpty()) {
+            System.out.println(made("") + cold.markdown("ms"));
+        }
+        if (!startup.isEmpty()) {
+            System.out.println(made("") + startup.markdown());
         }
         if (!state.isEmpty()) {
             System.out.println(made(state.options()) + state.markdown());

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /** Runs each contender of {@link FirstUse} in new processes, by turns, with only its own libraries. */
 public final class ColdStartBenchmark {
     private static final String LOGGING = "slf4j-api|logback-";
-    private static final String REKNIT = "reknit-(annotations|policies|state|store|backup|shipping|durable)|/(annotations|runtime/\\w+)/target/|caffeine";
+    private static final String REKNIT =
+            "reknit-(annotations|policies|state|store|backup|shipping|durable)|/(annotations|runtime/\\w+)/target/|caffeine";
     private static final String RESILIENCE4J = "resilience4j-(core|retry|circuitbreaker)";
 
     private static final String SUCCEEDS = "first call, succeeds";
@@ -77,7 +78,9 @@ public final class ColdStartBenchmark {
     private static String classPath(Case measured) {
         Pattern wanted = Pattern.compile(LOGGING + "|" + measured.libraries());
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(each -> wanted.matcher(each.replace(File.separatorChar, '/')).find())
-                .collect(Collectors.joining(File.pathSeparator, StartupJars.location(FirstUse.class) + File.pathSeparator, ""));
+                .filter(each ->
+                        wanted.matcher(each.replace(File.separatorChar, '/')).find())
+                .collect(Collectors.joining(
+                        File.pathSeparator, StartupJars.location(FirstUse.class) + File.pathSeparator, ""));
     }
 }

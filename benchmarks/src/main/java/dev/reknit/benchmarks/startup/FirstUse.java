@@ -2,9 +2,7 @@ package dev.reknit.benchmarks.startup;
 
 import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
-import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
-import dev.reknit.Journaled;
 import dev.reknit.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import java.io.IOException;
@@ -72,8 +70,6 @@ public final class FirstUse {
                     .get(FirstUse::work);
         }
     }
-
-    
 
     static final class WithJdbc {
         static void add(String url, String... afterwards) throws SQLException {

@@ -49,12 +49,15 @@ public final class StartupBenchmark {
         int rounds = Integer.parseInt(arguments[3]);
         StartupJars jars = new StartupJars(results.resolveSibling("startup"));
         boolean brief = arguments.length > 4 && arguments[4].equals("brief");
-List<Runs> all = new ArrayList<>();
-for (int annotated : brief ? List.of(MANY) : List.of(1, MANY)) {
-Map<String, List<String>> commands = commands(jars, jars.program(classes, annotated), reknit);
-if (brief) { commands.keySet().retainAll(List.of("none", "Reknit")); }
-all.addAll(runs(commands, classes, annotated, rounds)); }
-if (!brief && Files.exists(reknit)) {
+        List<Runs> all = new ArrayList<>();
+        for (int annotated : brief ? List.of(MANY) : List.of(1, MANY)) {
+            Map<String, List<String>> commands = commands(jars, jars.program(classes, annotated), reknit);
+            if (brief) {
+                commands.keySet().retainAll(List.of("none", "Reknit"));
+            }
+            all.addAll(runs(commands, classes, annotated, rounds));
+        }
+        if (!brief && Files.exists(reknit)) {
             all.addAll(runs(withRules(jars.program(2 * classes, 1), reknit, results), 2 * classes, 1, rounds));
         }
         new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(results.toFile(), all);

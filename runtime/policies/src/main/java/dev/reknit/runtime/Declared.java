@@ -12,6 +12,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Declared {
-    private static final String OURS = Key.class.getPackageName();
+    static final String OURS = Key.class.getPackageName();
 
     private final Method method;
 
@@ -46,6 +47,12 @@ public final class Declared {
     private final @Nullable Method code;
 
     private final @Nullable Guards guards;
+
+    // The methods and types from which the method may inherit an annotation, nearest first. Each list is computed once
+    // for
+    // all annotation types; a race only repeats that.
+    private volatile @Nullable List<AnnotatedElement> classPlaces;
+    private volatile @Nullable List<AnnotatedElement> interfacePlaces;
 
     private Declared(Method method, Class<?> owner, @Nullable Method code, @Nullable Guards guards) {
         this.method = method;
@@ -172,11 +179,6 @@ public final class Declared {
         return type == Checkpointed.class || type == Journaled.class || type == Atomic.class;
     }
 
-    /** Redundant on a class is about its objects. */
-    private static @Nullable AnnotatedElement forAllMethods(Class<?> of, Class<? extends Annotation> type) {
-        return type == Redundant.class || MetaAnnotations.by(of, type) == null ? null : of;
-    }
-
     private <A extends Annotation> @Nullable A sought(Class<A> type) {
         AnnotatedElement place = place(type);
         return place == null ? null : MetaAnnotations.by(place, type);
@@ -190,14 +192,9 @@ public final class Declared {
         if (!isMeantByClass()) {
             return null;
         }
-        for (Class<?> each = owner; each != null; each = each.getSuperclass()) {
-            AnnotatedElement found = each == owner ? forAllMethods(each, type) : at(each, type);
-            if (found != null) {
-                return found;
-            }
-        }
+        AnnotatedElement found = firstWith(type, classPlaces());
         // State is that of objects, and an interface has none.
-        return isAboutState(type) || isOfObject() ? null : ofInterfaces(owner, type);
+        return found != null || isAboutState(type) || isOfObject() ? found : firstWith(type, interfacePlaces());
     }
 
     /** Whether it is one of the methods that every object has, which no interface means. */
@@ -209,21 +206,50 @@ public final class Declared {
         };
     }
 
-    private @Nullable AnnotatedElement ofInterfaces(Class<?> declaring, Class<? extends Annotation> type) {
-        for (Class<?> each : Supertypes.interfaces(declaring)) {
-            AnnotatedElement found = at(each, type);
-            if (found != null) {
-                return found;
+    private static @Nullable AnnotatedElement firstWith(
+            Class<? extends Annotation> type, List<AnnotatedElement> places) {
+        for (AnnotatedElement each : places) {
+            // Redundant on a class is about its objects.
+            if ((type != Redundant.class || each instanceof Method) && MetaAnnotations.bearer(each, type) != null) {
+                return each;
             }
         }
         return null;
     }
 
-    /** What a supertype says: of the method that this one implements, else of all. */
-    private @Nullable AnnotatedElement at(Class<?> above, Class<? extends Annotation> type) {
-        Optional<Method> ofMethod =
-                Supertypes.implemented(method, above).filter(each -> MetaAnnotations.by(each, type) != null);
-        return ofMethod.isPresent() ? ofMethod.get() : forAllMethods(above, type);
+    private List<AnnotatedElement> classPlaces() {
+        List<AnnotatedElement> places = classPlaces;
+        if (places == null) {
+            places = new ArrayList<>(List.of(owner));
+            for (Class<?> each = owner.getSuperclass(); each != null; each = each.getSuperclass()) {
+                addPlaces(each, places);
+            }
+            classPlaces = places;
+        }
+        return places;
+    }
+
+    private List<AnnotatedElement> interfacePlaces() {
+        List<AnnotatedElement> places = interfacePlaces;
+        if (places == null) {
+            places = new ArrayList<>();
+            for (Class<?> each : Supertypes.interfaces(owner)) {
+                addPlaces(each, places);
+            }
+            interfacePlaces = places;
+        }
+        return places;
+    }
+
+    /** Adds the method of a supertype that this one implements, and then the supertype. */
+    private void addPlaces(Class<?> above, List<AnnotatedElement> places) {
+        if (!above.getName().startsWith("java.")) {
+            Optional<Method> implemented = Supertypes.implemented(method, above);
+            if (implemented.isPresent()) {
+                places.add(implemented.get());
+            }
+            places.add(above);
+        }
     }
 
     /** Whether an annotation on the class is for this method, too. */

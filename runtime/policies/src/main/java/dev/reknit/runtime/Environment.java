@@ -126,7 +126,8 @@ public final class Environment {
     static {
         SystemTime.INSTANCE.onExhausted(threads -> SYSTEM.publish(new Event.ThreadsExhausted(threads)));
         SYSTEM.configuration.watchedBy(SystemTime.INSTANCE);
-        SYSTEM.add(Slf4jListener.ifPresent().<Listener>map(log -> log).orElse(ErrorStream.INSTANCE));
+        Listener log = Slf4jListener.ifPresent().orElse(null);
+        SYSTEM.add(log != null ? log : ErrorStream.INSTANCE);
         SYSTEM.add(new JfrListener());
     }
 
@@ -511,7 +512,10 @@ public final class Environment {
 
     private void tell(List<Listener> from) {
         listeners = List.copyOf(from);
-        boolean follows = tracing != null || listeners.stream().anyMatch(Listener::followsAttempts);
+        boolean follows = tracing != null;
+        for (Listener each : listeners) {
+            follows = follows || each.followsAttempts();
+        }
         if (follows != followed) {
             followed = follows;
             countOtherwise();

@@ -33,12 +33,15 @@ public final class FutureInterface implements DeferredResult<Object> {
     /** What such interfaces add to a future: a task that an executor is to run when it is done. */
     private static final String LISTENER = "addListener(Ljava/lang/Runnable;Ljava/util/concurrent/Executor;)V";
 
-    private static final Set<String> ANSWERED = Stream.concat(
-                    Stream.of(LISTENER),
-                    Arrays.stream(CompletableFuture.class.getMethods())
-                            .filter(each -> !Modifier.isStatic(each.getModifiers()))
-                            .map(FutureInterface::key))
-            .collect(Collectors.toUnmodifiableSet());
+    /** Initialized only for a method that returns such an interface. */
+    private static final class Answered {
+        static final Set<String> METHODS = Stream.concat(
+                        Stream.of(LISTENER),
+                        Arrays.stream(CompletableFuture.class.getMethods())
+                                .filter(each -> !Modifier.isStatic(each.getModifiers()))
+                                .map(FutureInterface::key))
+                .collect(Collectors.toUnmodifiableSet());
+    }
 
     private final Class<?> type;
 
@@ -48,7 +51,7 @@ public final class FutureInterface implements DeferredResult<Object> {
 
     /** Whether a method that an interface asks for is one that can be answered; by its name, followed by its descriptor. */
     public static boolean isAnswered(String method) {
-        return ANSWERED.contains(method);
+        return Answered.METHODS.contains(method);
     }
 
     /** Whether all is answered that an interface asks for. */

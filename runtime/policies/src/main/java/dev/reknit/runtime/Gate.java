@@ -4,6 +4,7 @@ import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.StackReserve;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;

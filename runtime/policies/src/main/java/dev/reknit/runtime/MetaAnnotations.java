@@ -32,13 +32,15 @@ final class MetaAnnotations {
     /** An annotation that an element bears itself, or that another on it carries; null if there is none. */
     static <A extends Annotation> @Nullable A by(AnnotatedElement element, Class<A> type) {
         A own = element.getDeclaredAnnotation(type);
-        return own != null ? own : by(element.getDeclaredAnnotations(), type, new HashSet<>());
+        return own != null || bearer(element, type) == null
+                ? own
+                : by(element.getDeclaredAnnotations(), type, new HashSet<>());
     }
 
     private static <A extends Annotation> @Nullable A by(Annotation[] borne, Class<A> type, Set<Class<?>> seen) {
         for (Annotation each : borne) {
             Class<? extends Annotation> carrier = each.annotationType();
-            if (carrier.getName().startsWith("java.") || !seen.add(carrier)) {
+            if (!mayCarry(carrier) || !seen.add(carrier)) {
                 continue;
             }
             Annotation[] carried = carrier.getDeclaredAnnotations();
@@ -67,12 +69,19 @@ final class MetaAnnotations {
             return element;
         }
         for (Annotation each : element.getDeclaredAnnotations()) {
-            AnnotatedElement found = seen.add(each.annotationType()) ? bearer(each.annotationType(), type, seen) : null;
+            Class<?> carrier = each.annotationType();
+            AnnotatedElement found = mayCarry(carrier) && seen.add(carrier) ? bearer(carrier, type, seen) : null;
             if (found != null) {
                 return found;
             }
         }
         return null;
+    }
+
+    /** Excludes the JDK's and Reknit's annotations, since reading those on them generates a proxy class for each. */
+    private static boolean mayCarry(Class<?> annotation) {
+        return !annotation.getName().startsWith("java.")
+                && !annotation.getPackageName().equals(Declared.OURS);
     }
 
     /** A carried annotation with what the one that carries it says. */

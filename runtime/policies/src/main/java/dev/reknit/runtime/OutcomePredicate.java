@@ -24,7 +24,7 @@ final class OutcomePredicate {
     record Overload(Class<?> type, ResultTest test) {}
 
     private OutcomePredicate(List<Overload> overloads) {
-        this.overloads = overloads.toArray(Overload[]::new);
+        this.overloads = overloads.toArray(new Overload[0]);
     }
 
     static OutcomePredicate of(Guarded method, String attribute, String name) {

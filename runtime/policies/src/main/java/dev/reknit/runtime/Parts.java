@@ -6,9 +6,14 @@ import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Providers;
 import dev.reknit.runtime.internal.TransientErrors;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.ServiceLoader.Provider;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Parts {
+    /**
+     * The providers of Reknit's services in the runtime's own class loader, since each search visits every jar. Other
+     * class loaders are searched each time: a cache would keep them from being unloaded.
+     */
+    private static final Map<Class<?>, List<Provider<?>>> OWN_PROVIDERS = new ConcurrentHashMap<>();
+
     private Parts() {}
 
     /**
@@ -41,7 +52,7 @@ public final class Parts {
     public static <S> List<S> of(Class<S> kind, @Nullable ClassLoader loader, String... own) {
         List<S> parts = new ArrayList<>();
         for (String each : own) {
-            parts.add(make(kind, Parts.class.getPackageName() + "." + each));
+            parts.add(own(kind, each));
         }
         ClassLoader runtime = Parts.class.getClassLoader();
         addOthers(kind, runtime, parts);
@@ -52,24 +63,54 @@ public final class Parts {
     }
 
     private static <S> void addOthers(Class<S> kind, ClassLoader loader, List<S> parts) {
-        Providers<S> others = new Providers<>(kind, loader);
-        while (true) {
+        Set<Class<?>> types = new HashSet<>();
+        for (S each : parts) {
+            types.add(each.getClass());
+        }
+        for (Provider<?> each : providers(kind, loader)) {
             try {
-                if (!others.hasNext()) {
-                    return;
-                }
-                ServiceLoader.Provider<S> other = others.next();
-                if (parts.stream().noneMatch(known -> known.getClass() == other.type())) {
-                    parts.add(other.get());
+                if (!types.contains(each.type())) {
+                    parts.add(kind.cast(each.get()));
                 }
             } catch (ServiceConfigurationError | LinkageError broken) {
-                TransientErrors.throwIfCauseOf(broken);
-                ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with(kind.getSimpleName(), broken));
+                reportSkipped(kind, broken);
             }
         }
     }
 
-    private static <S> S make(Class<S> kind, String name) {
+    private static List<Provider<?>> providers(Class<?> kind, ClassLoader loader) {
+        boolean cacheable = loader == Parts.class.getClassLoader() && loader == kind.getClassLoader();
+        List<Provider<?>> cached = cacheable ? OWN_PROVIDERS.get(kind) : null;
+        if (cached != null) {
+            return cached;
+        }
+        List<Provider<?>> found = new ArrayList<>();
+        Providers<?> search = new Providers<>(kind, loader);
+        while (true) {
+            try {
+                if (!search.hasNext()) {
+                    break;
+                }
+                found.add(search.next());
+            } catch (ServiceConfigurationError | LinkageError broken) {
+                reportSkipped(kind, broken);
+                cacheable = false;
+            }
+        }
+        if (cacheable) {
+            OWN_PROVIDERS.put(kind, found);
+        }
+        return found;
+    }
+
+    private static void reportSkipped(Class<?> kind, Error broken) {
+        TransientErrors.throwIfCauseOf(broken);
+        ErrorStream.print(RuntimeCode.SERVICE_PROVIDER_SKIPPED.with(kind.getSimpleName(), broken));
+    }
+
+    /** Instantiates one of the runtime's own parts, without a search for others. */
+    static <S> S own(Class<S> kind, String relativeName) {
+        String name = Parts.class.getPackageName() + "." + relativeName;
         try {
             return kind.cast(Class.forName(name, true, Parts.class.getClassLoader())
                     .getConstructor()

@@ -81,7 +81,9 @@ final class Plan {
 
     /** The plan takes effect. */
     void activate() {
-        policies.forEach(Policy::activate);
+        for (Policy each : policies) {
+            each.activate();
+        }
     }
 
     /** Lays each policy around a call. */

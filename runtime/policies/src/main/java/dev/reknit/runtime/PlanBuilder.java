@@ -17,32 +17,17 @@ import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the plan of a method from its annotations. The only place that does. */
 final class PlanBuilder {
-    /** One for each annotation about attempts. */
-    private static final String[] OWN = {
-        "lock.LeaderOnlyFactory",
-        "fallback.FallbackFactory",
-        "retry.RetryFactory",
-        "circuitbreaker.CircuitBreakerFactory",
-        "ratelimit.RateLimitFactory",
-        "timeout.TimeoutFactory",
-        "bulkhead.BulkheadFactory",
-        "lock.LockedFactory",
-        "hedge.HedgeFactory",
-        "redundancy.RedundantFactory"
-    };
-
     /** Not set by the class initializer, whose failure would give its reason to the first caller only. */
     private static volatile @Nullable List<PolicyFactory<?>> factories;
 
@@ -163,11 +148,12 @@ final class PlanBuilder {
 
     /** A policy that was woven and is not found has not been configured away: somebody changed the class or the runtime. */
     private static void tellOfMissing(Guarded method, Environment environment) {
-        List<String> found = factories().stream()
-                .map(PolicyFactory::annotation)
-                .filter(each -> method.annotation(each) != null)
-                .map(Class::getSimpleName)
-                .toList();
+        List<String> found = new ArrayList<>();
+        for (PolicyFactory<?> each : factories()) {
+            if (method.annotation(each.annotation()) != null) {
+                found.add(each.annotation().getSimpleName());
+            }
+        }
         List<String> missing = new ArrayList<>(method.woven());
         missing.removeAll(found);
         if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
@@ -212,7 +198,9 @@ final class PlanBuilder {
     /** The annotations that ask for a policy. */
     static List<Class<? extends Annotation>> annotations() {
         List<Class<? extends Annotation>> annotations = new ArrayList<>();
-        factories().forEach(each -> annotations.add(each.annotation()));
+        for (PolicyFactory<?> each : factories()) {
+            annotations.add(each.annotation());
+        }
         return annotations;
     }
 
@@ -233,11 +221,13 @@ final class PlanBuilder {
     /** The names of the policies that hold for a method. */
     static Set<String> policies(Method method) {
         Declared declared = Declared.of(method);
-        return factories().stream()
-                .map(PolicyFactory::annotation)
-                .filter(each -> declared.annotation(each) != null)
-                .map(Class::getSimpleName)
-                .collect(Collectors.toSet());
+        Set<String> names = new HashSet<>();
+        for (PolicyFactory<?> each : factories()) {
+            if (declared.annotation(each.annotation()) != null) {
+                names.add(each.annotation().getSimpleName());
+            }
+        }
+        return names;
     }
 
     private static List<PolicyFactory<?>> factories() {
@@ -250,12 +240,19 @@ final class PlanBuilder {
         if (known != null) {
             return known;
         }
-        List<PolicyFactory<?>> found = new ArrayList<>();
-        for (PolicyFactory<?> each : Parts.of(PolicyFactory.class, OWN)) {
+        List<PolicyFactory<?>> found = new ArrayList<>(BuiltInPolicy.ALL);
+        for (PolicyFactory<?> each : Parts.of(PolicyFactory.class)) {
             found.add(each);
         }
-        found.sort(Comparator.comparing(PolicyFactory::position));
-        known = List.copyOf(found);
+        List<PolicyFactory<?>> ordered = new ArrayList<>();
+        for (Position position : Position.values()) {
+            for (PolicyFactory<?> each : found) {
+                if (each.position() == position) {
+                    ordered.add(each);
+                }
+            }
+        }
+        known = List.copyOf(ordered);
         factories = known;
         return known;
     }

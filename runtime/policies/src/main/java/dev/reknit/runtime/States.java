@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of policies that outlives a plan: breakers, permits, windows. State of a method is kept {@linkplain PerClass
@@ -48,7 +49,18 @@ public final class States {
     }
 
     /** The name of a state within its class, or among named ones. */
-    private record Key(String name, Class<?> type) {}
+    private record Key(String name, Class<?> type) {
+        // Written out, because linking the generated methods slows down the first call.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key that && type == that.type && name.equals(that.name);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * name.hashCode() + type.hashCode();
+        }
+    }
 
     /**
      * One state.
@@ -199,10 +211,14 @@ public final class States {
     }
 
     private synchronized void remember(Class<?> bean) {
-        classes.removeIf(each -> each.get() == null);
-        if (classes.stream().noneMatch(each -> each.get() == bean)) {
-            classes.add(new WeakReference<>(bean));
+        for (WeakReference<Class<?>> each : classes) {
+            if (each.refersTo(bean)) {
+                return;
+            } else if (each.refersTo(null)) {
+                classes.remove(each);
+            }
         }
+        classes.add(new WeakReference<>(bean));
     }
 
     private static <S> void collect(

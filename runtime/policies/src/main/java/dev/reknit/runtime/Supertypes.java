@@ -31,7 +31,8 @@ final class Supertypes {
     static Set<Class<?>> interfaces(Class<?> type) {
         Set<Class<?>> found = new LinkedHashSet<>();
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            Deque<Class<?>> ahead = new ArrayDeque<>(Arrays.asList(each.getInterfaces()));
+            Deque<Class<?>> ahead = new ArrayDeque<>();
+            Collections.addAll(ahead, each.getInterfaces());
             for (Class<?> next = ahead.poll(); next != null; next = ahead.poll()) {
                 if (found.add(next)) {
                     Collections.addAll(ahead, next.getInterfaces());

@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
+import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

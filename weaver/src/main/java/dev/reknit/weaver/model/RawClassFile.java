@@ -98,15 +98,10 @@ public final class RawClassFile {
      * @param beginning letters of ASCII
      */
     public boolean hasTextBeginning(String beginning) {
-        return hasTextBeginning(List.of(beginning));
-    }
-
-    /** The same for several beginnings, of which one is enough. */
-    public boolean hasTextBeginning(List<String> beginnings) {
         int at = POOL;
         for (int entry = 1; entry < entries && at + 3 <= bytes.length; entry++) {
             int tag = bytes[at];
-            if (tag == TEXT && beginsAt(at, beginnings)) {
+            if (tag == TEXT && unsignedShort(at + 1) >= beginning.length() && matches(at + 3, beginning)) {
                 return true;
             }
             int size = size(tag, at);
@@ -119,10 +114,10 @@ public final class RawClassFile {
         return false;
     }
 
-    private boolean beginsAt(int at, List<String> beginnings) {
-        int length = unsignedShort(at + 1);
+    /** The same for several beginnings, of which one is enough. */
+    public boolean hasTextBeginning(List<String> beginnings) {
         for (String each : beginnings) {
-            if (length >= each.length() && matches(at + 3, each)) {
+            if (hasTextBeginning(each)) {
                 return true;
             }
         }

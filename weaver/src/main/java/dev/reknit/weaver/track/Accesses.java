@@ -151,12 +151,19 @@ final class Accesses {
      * The fields that a class writes, or reads so, of other classes, as it names them, with the declarations. A class that was not
      * added is looked at now.
      */
-    Map<MemberReference, MemberReference> by(String name, byte[] classFile) {
+    Map<MemberReference, MemberReference> by(ClassModel type, byte[] classFile) {
+        String name = type.name();
         if (known) {
             return byAccessor.getOrDefault(name, Map.of());
         }
         ConstantPool pool = ConstantPool.of(classFile).orElse(null);
-        Map<MemberReference, MemberReference> others = pool == null ? Map.of() : others(name, named(pool));
+        if (pool == null) {
+            return Map.of();
+        }
+        List<MemberReference> references = named(pool);
+        // Resolving the class's own fields would read its class file again.
+        references.removeIf(each -> each.owner().equals(name) && field(type, each) != null);
+        Map<MemberReference, MemberReference> others = others(name, references);
         return others.isEmpty()
                 ? Map.of()
                 : new FieldUses(index, others).in(classFile).found();

@@ -162,7 +162,7 @@ final class OutsideFieldAccess {
     private Map<MemberReference, TrackedClass> others(
             ClassModel type, byte[] classFile, Function<ClassModel, @Nullable TrackedClass> tracked) {
         Map<MemberReference, TrackedClass> others = new HashMap<>();
-        accesses.by(type.name(), classFile).forEach((named, declared) -> {
+        accesses.by(type, classFile).forEach((named, declared) -> {
             ClassModel owner = index.find(declared.owner()).orElse(null);
             TrackedClass other = owner == null ? null : tracked.apply(owner);
             if (other != null && other.field(declared.name(), declared.descriptor()) != null) {

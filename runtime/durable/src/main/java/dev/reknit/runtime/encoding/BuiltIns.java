@@ -1,174 +1,77 @@
 package dev.reknit.runtime.encoding;
 
-import dev.reknit.runtime.encoding.ElementsSerializer.Basis;
-import dev.reknit.runtime.state.collections.TableLength;
-import dev.reknit.runtime.state.collections.TrackedArrayDeque;
+import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
-import dev.reknit.runtime.state.collections.TrackedConcurrentHashMap;
-import dev.reknit.runtime.state.collections.TrackedConcurrentLinkedQueue;
-import dev.reknit.runtime.state.collections.TrackedCopyOnWriteArrayList;
-import dev.reknit.runtime.state.collections.TrackedCopyOnWriteArraySet;
-import dev.reknit.runtime.state.collections.TrackedHashMap;
-import dev.reknit.runtime.state.collections.TrackedHashSet;
-import dev.reknit.runtime.state.collections.TrackedLinkedList;
-import dev.reknit.runtime.state.collections.TrackedPriorityQueue;
-import dev.reknit.runtime.state.collections.TrackedTreeMap;
-import dev.reknit.runtime.state.collections.TrackedTreeSet;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.function.Function;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The serializers of the platform's collections and other mutable objects. What has a tracked twin is made as that. */
-final class BuiltIns {
-    private static final Map<Class<?>, Serializer> BY_CLASS = new HashMap<>();
-    private static final Map<String, Serializer> BY_NAME = new HashMap<>();
+/**
+ * The families of serializers for the JDK's classes, the most common first. Together they link some 200 lambdas, so a
+ * family is initialized only when a search reaches it. No class or stored name belongs to two families.
+ */
+enum BuiltIns {
+    VALUES,
+    COLLECTIONS,
+    TIMES,
+    LINKED,
+    IMMUTABLE,
+    HOLDERS,
+    ENUMS,
+    COMPARATORS,
+    VIEWS;
 
-    private static final String COMPARATOR = "=comparator Ljava/util/Comparator;";
+    private volatile boolean initialized;
 
-    static {
-        list(java.util.ArrayList.class, TrackedArrayList.class, TrackedArrayList::new);
-        list(java.util.LinkedList.class, TrackedLinkedList.class, any -> new TrackedLinkedList<>());
-        list(java.util.ArrayDeque.class, TrackedArrayDeque.class, TrackedArrayDeque::new);
-        list(
-                java.util.concurrent.ConcurrentLinkedQueue.class,
-                TrackedConcurrentLinkedQueue.class,
-                any -> new TrackedConcurrentLinkedQueue<>());
-        list(
-                java.util.concurrent.CopyOnWriteArrayList.class,
-                TrackedCopyOnWriteArrayList.class,
-                any -> new TrackedCopyOnWriteArrayList<>());
-        list(java.util.Vector.class, null, java.util.Vector::new);
-        list(java.util.Stack.class, null, any -> new java.util.Stack<>());
-        list(
-                java.util.concurrent.ConcurrentLinkedDeque.class,
-                null,
-                any -> new java.util.concurrent.ConcurrentLinkedDeque<>());
-        set(
-                java.util.HashSet.class,
-                TrackedHashSet.class,
-                size -> size == 0 ? new TrackedHashSet<>() : new TrackedHashSet<>(TableLength.capacity(size)));
-        set(
-                java.util.concurrent.CopyOnWriteArraySet.class,
-                TrackedCopyOnWriteArraySet.class,
-                any -> new TrackedCopyOnWriteArraySet<>());
-        map(
-                java.util.HashMap.class,
-                TrackedHashMap.class,
-                size -> size == 0 ? new TrackedHashMap<>() : new TrackedHashMap<>(TableLength.capacity(size)));
-        map(
-                java.util.concurrent.ConcurrentHashMap.class,
-                TrackedConcurrentHashMap.class,
-                TrackedConcurrentHashMap::new);
-        map(java.util.Hashtable.class, null, size -> new java.util.Hashtable<>(TableLength.capacity(size)));
-        map(java.util.IdentityHashMap.class, null, java.util.IdentityHashMap::new);
-    }
-
-    static {
-        sortedMap(java.util.TreeMap.class, TrackedTreeMap.class, TrackedTreeMap::new);
-        sortedMap(
-                java.util.concurrent.ConcurrentSkipListMap.class,
-                null,
-                java.util.concurrent.ConcurrentSkipListMap::new);
-        sortedSet(java.util.TreeSet.class, TrackedTreeSet.class, TrackedTreeSet::new);
-        sortedSet(
-                java.util.concurrent.ConcurrentSkipListSet.class,
-                null,
-                java.util.concurrent.ConcurrentSkipListSet::new);
-        add(
-                java.util.PriorityQueue.class,
-                TrackedPriorityQueue.class,
-                ElementsSerializer.of(
-                        "java.util.PriorityQueue",
-                        new Basis<PriorityQueue<?>>(
-                                COMPARATOR,
-                                (queue, to) -> to.putReference(queue.comparator()),
-                                (from, size) -> new TrackedPriorityQueue<>(Math.max(1, size), comparator(from))),
-                        true));
-        Values.ALL.forEach(BuiltIns::add);
-        Holders.ALL.forEach(BuiltIns::add);
-        Enums.ALL.forEach(BuiltIns::add);
-        ImmutableCollectionSerializers.ALL.forEach(BuiltIns::add);
-        Linked.ALL.forEach(BuiltIns::add);
-        Times.ALL.forEach(BuiltIns::add);
-        Comparators.ALL.forEach(BuiltIns::add);
-        Views.ALL.forEach(BuiltIns::add);
-    }
-
-    private BuiltIns() {}
-
-    private static void list(Class<?> type, @Nullable Class<?> tracked, IntFunction<Collection<?>> make) {
-        add(type, tracked, ElementsSerializer.of(type.getName(), Basis.sized(make), false));
-    }
-
-    private static void set(Class<?> type, @Nullable Class<?> tracked, IntFunction<Collection<?>> make) {
-        add(type, tracked, ElementsSerializer.of(type.getName(), Basis.sized(make), true));
-    }
-
-    private static void map(Class<?> type, @Nullable Class<?> tracked, IntFunction<Map<?, ?>> make) {
-        add(type, tracked, EntriesSerializer.of(type.getName(), Basis.sized(make)));
-    }
-
-    private static void sortedMap(
-            Class<?> type, @Nullable Class<?> tracked, Function<@Nullable Comparator<Object>, SortedMap<?, ?>> make) {
-        add(
-                type,
-                tracked,
-                EntriesSerializer.of(
-                        type.getName(),
-                        new Basis<SortedMap<?, ?>>(
-                                COMPARATOR,
-                                (map, to) -> to.putReference(map.comparator()),
-                                (from, size) -> make.apply(comparator(from)))));
-    }
-
-    private static void sortedSet(
-            Class<?> type, @Nullable Class<?> tracked, Function<@Nullable Comparator<Object>, SortedSet<?>> make) {
-        add(
-                type,
-                tracked,
-                ElementsSerializer.of(
-                        type.getName(),
-                        new Basis<SortedSet<?>>(
-                                COMPARATOR,
-                                (set, to) -> to.putReference(set.comparator()),
-                                (from, size) -> make.apply(comparator(from))),
-                        true));
-    }
-
-    @SuppressWarnings("unchecked") // It compared what is in the collection.
-    private static @Nullable Comparator<Object> comparator(StateReader from) {
-        return (@Nullable Comparator<Object>) from.takeReference();
-    }
-
-    private static void add(Class<?> type, @Nullable Class<?> tracked, Function<Class<?>, Serializer> serializer) {
-        Serializer made = serializer.apply(tracked == null ? type : tracked);
-        add(type, made);
-        if (tracked != null) {
-            BY_CLASS.put(tracked, made);
-        }
-    }
-
-    private static void add(Class<?> type, Serializer serializer) {
-        BY_CLASS.put(type, serializer);
-        BY_NAME.put(serializer.descriptor().name(), serializer);
-    }
-
-    /** The serializer of a class of the platform; null if it has none. */
+    /** Returns the serializer of a JDK class or its tracked subclass; null if there is none. */
     static @Nullable Serializer of(Class<?> type) {
-        Serializer serializer = BY_CLASS.get(type);
-        return serializer == null && type.getSuperclass() == EnumSet.class ? BY_CLASS.get(EnumSet.class) : serializer;
+        boolean candidate =
+                isOfJdk(type.getName()) || type.getPackageName().equals(TrackedArrayList.class.getPackageName());
+        if (!candidate || type.isInterface() || type == Object.class) {
+            return null;
+        }
+        for (BuiltIns family : values()) {
+            Serializer found = family.serializers().get(type.getSuperclass() == EnumSet.class ? EnumSet.class : type);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
     }
 
-    /** The serializer that has a name in the store; null if none has. */
+    /** Returns the serializer that has a name in the store; null if there is none. */
     static @Nullable Serializer named(String name) {
-        return BY_NAME.get(name);
+        if (isOfJdk(name)) {
+            for (BuiltIns family : values()) {
+                for (Serializer each : family.serializers().values()) {
+                    if (each.descriptor().name().equals(name)) {
+                        return each;
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean isOfJdk(String name) {
+        return name.startsWith("java.");
+    }
+
+    Map<Class<?>, Serializer> serializers() {
+        if (!initialized) {
+            StackReserve.require();
+            initialized = true;
+        }
+        return switch (this) {
+            case VALUES -> Values.ALL;
+            case COLLECTIONS -> MutableCollections.ALL;
+            case TIMES -> Times.ALL;
+            case LINKED -> Linked.ALL;
+            case IMMUTABLE -> ImmutableCollectionSerializers.ALL;
+            case HOLDERS -> Holders.ALL;
+            case ENUMS -> Enums.ALL;
+            case COMPARATORS -> Comparators.ALL;
+            case VIEWS -> Views.ALL;
+        };
     }
 }

@@ -168,7 +168,7 @@ final class RecordSerializer extends Serializer {
                 throw (Error) e;
             }
             throw new StateReadException(
-                    "The record " + type().getName() + " rejects its saved values: " + e
+                    "The record " + type().getName() + " rejects its saved state: " + e
                             + ". Let its constructor accept older values, or give the component its former name by"
                             + " @FormerNames.",
                     e);

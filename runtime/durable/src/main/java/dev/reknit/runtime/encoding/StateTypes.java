@@ -78,13 +78,10 @@ public final class StateTypes {
     @Nullable
     Serializer find(Descriptor descriptor) {
         String name = descriptor.name();
-        Serializer former = Former.of(descriptor);
-        if (former != null) {
-            return former;
-        }
         Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : BuiltIns.named(name);
         if (built != null) {
-            return checked(built, descriptor);
+            Serializer former = built.shapes().equals(descriptor.levels()) ? null : Former.of(descriptor);
+            return former != null ? former : checked(built, descriptor);
         }
         Class<?> type = name.endsWith("[]") ? array(name) : named(name);
         if (type == null) {

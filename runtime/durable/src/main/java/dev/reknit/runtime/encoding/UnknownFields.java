@@ -13,8 +13,12 @@ import org.jspecify.annotations.Nullable;
  * application that does not know a field does not lose it for one that does. Safe for use by several threads.
  */
 final class UnknownFields {
-    private static final Cache<Object, UnknownFields> KEPT =
-            Caffeine.newBuilder().weakKeys().build();
+    private static final class Retained {
+        // In a class of its own, so that Caffeine is loaded only if it is needed.
+        static final Cache<Object, UnknownFields> CACHE =
+                Caffeine.newBuilder().weakKeys().build();
+    }
+
     private static final Map<Key, Serializer> FORMS = new ConcurrentHashMap<>();
 
     /** Spares all others the look-up. */
@@ -32,7 +36,7 @@ final class UnknownFields {
 
     static void keep(Object object, List<Shape.Field> fields, @Nullable Object[] values) {
         any = true;
-        KEPT.put(object, new UnknownFields(fields, values));
+        Retained.CACHE.put(object, new UnknownFields(fields, values));
     }
 
     /** The serializer of an object: that of its class, or if something is kept for it, one that writes that, too. */
@@ -40,7 +44,7 @@ final class UnknownFields {
         if (!any) {
             return serializer;
         }
-        UnknownFields kept = KEPT.getIfPresent(object);
+        UnknownFields kept = Retained.CACHE.getIfPresent(object);
         return kept == null ? serializer : FORMS.computeIfAbsent(new Key(serializer, kept.fields), Extended::new);
     }
 
@@ -65,7 +69,7 @@ final class UnknownFields {
         @Override
         void write(Object object, StateWriter to) {
             serializer.write(object, to);
-            UnknownFields kept = KEPT.getIfPresent(object);
+            UnknownFields kept = Retained.CACHE.getIfPresent(object);
             for (int i = 0; kept != null && i < kept.values.length; i++) {
                 UnknownSerializer.put(kept.fields.get(i).letter(), kept.values[i], to);
             }

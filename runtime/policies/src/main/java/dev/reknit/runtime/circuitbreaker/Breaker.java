@@ -221,7 +221,8 @@ public final class Breaker implements Viewed {
     void adopt(BreakerSettings settings, Clock clock) {
         while (true) {
             CircuitState at = phase;
-            if (at.settings.equals(settings)
+            if (at.settings == settings
+                    || at.settings.equals(settings)
                     || replace(at, at.with(settings, numbers.incrementAndGet(), clock.nanoTime()))) {
                 return;
             }

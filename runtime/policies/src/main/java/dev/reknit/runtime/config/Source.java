@@ -51,11 +51,15 @@ interface Source {
     /** The environment variables that could stand for keys. */
     static Variables of(Map<String, String> environment, Policies policies) {
         Map<String, String> found = new LinkedHashMap<>();
-        environment.forEach((name, value) -> {
-            if (Variables.mayBeKey(name, policies)) {
-                found.put(name, value);
+        List<String> infixes = new ArrayList<>();
+        for (String each : policies.names()) {
+            infixes.add("_" + each.toUpperCase(Locale.ROOT) + "_");
+        }
+        for (Map.Entry<String, String> each : environment.entrySet()) {
+            if (Variables.mayBeKey(each.getKey(), infixes)) {
+                found.put(each.getKey(), each.getValue());
             }
-        });
+        }
         return new Variables(found);
     }
 
@@ -91,14 +95,18 @@ interface Source {
         private static final int SHORTEST = 4;
         private static final int MOST_LETTERS = 2;
 
-        static boolean mayBeKey(String name, Policies policies) {
+        private static boolean mayBeKey(String name, List<String> policyInfixes) {
             String upper = mapped(name).toUpperCase(Locale.ROOT);
+            String delimited = "_" + upper;
+            for (String each : policyInfixes) {
+                if (delimited.contains(each)) {
+                    return true;
+                }
+            }
             return upper.endsWith("_ENABLED")
                     || upper.endsWith("_ORDER")
                     || upper.endsWith("_CONFIGURATION")
-                    || upper.startsWith("REKNIT_")
-                    || policies.names().stream()
-                            .anyMatch(each -> ("_" + upper).contains("_" + each.toUpperCase(Locale.ROOT) + "_"));
+                    || upper.startsWith("REKNIT_");
         }
 
         /**
@@ -140,13 +148,13 @@ interface Source {
         }
 
         private static String mapped(String key) {
-            StringBuilder name = new StringBuilder(key);
-            for (int i = 0; i < name.length(); i++) {
-                char letter = name.charAt(i);
-                boolean kept = letter < 128 && Character.isLetterOrDigit(letter);
-                name.setCharAt(i, kept ? letter : '_');
+            char[] name = key.toCharArray();
+            for (int i = 0; i < name.length; i++) {
+                if (name[i] >= 128 || !Character.isLetterOrDigit(name[i])) {
+                    name[i] = '_';
+                }
             }
-            return name.toString();
+            return new String(name);
         }
 
         @Override

@@ -3,8 +3,7 @@ package dev.reknit.runtime.config;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.StringJoiner;
 
 /**
  * A method that keys may name.
@@ -37,7 +36,11 @@ public record Target(List<String> types, String method, String parameters) {
     }
 
     static String parameters(Method method) {
-        return Stream.of(method.getParameterTypes()).map(Class::getTypeName).collect(Collectors.joining(",", "(", ")"));
+        StringJoiner text = new StringJoiner(",", "(", ")");
+        for (Class<?> each : method.getParameterTypes()) {
+            text.add(each.getTypeName());
+        }
+        return text.toString();
     }
 
     /**

@@ -36,7 +36,21 @@ public final class Slf4jListener implements Listener {
         }
     };
 
-    private record Source(Class<? extends Event> type, String code, String member) {}
+    private record Source(Class<? extends Event> type, String code, String member) {
+        // Written out, because linking the generated methods slows down the first call.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Source that
+                    && type == that.type
+                    && code.equals(that.code)
+                    && member.equals(that.member);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * code.hashCode() + member.hashCode();
+        }
+    }
 
     /** Creates a listener over the SLF4J that this class sees. */
     public Slf4jListener() {}
@@ -140,8 +154,10 @@ public final class Slf4jListener implements Listener {
 
     private Logger logger(String topic) {
         Logger known = loggers.get(topic);
-        return known != null
-                ? known
-                : loggers.computeIfAbsent(topic, name -> LoggerFactory.getLogger("reknit." + name));
+        if (known == null) {
+            known = LoggerFactory.getLogger("reknit." + topic);
+            loggers.put(topic, known);
+        }
+        return known;
     }
 }

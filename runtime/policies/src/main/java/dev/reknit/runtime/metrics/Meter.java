@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A metric, identified by its name and tags. Methods with the same name, such as overloads, share their meters, as
@@ -28,7 +29,18 @@ public final class Meter {
     }
 
     /** The type, and the values of its tags. */
-    record Id(MeterType type, List<String> tags) {}
+    record Id(MeterType type, List<String> tags) {
+        // Written out, because linking the generated methods slows down the first call.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Id that && (type == that.type || type.equals(that.type)) && tags.equals(that.tags);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * type.name().hashCode() + tags.hashCode();
+        }
+    }
 
     /** The name, the kind, the unit and the meaning. */
     public MeterType type() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -111,7 +112,8 @@ public final class MeterSet {
         if (known != null) {
             return known;
         }
-        Instrument made = instruments.computeIfAbsent(id, any -> make.get());
+        Instrument created = make.get();
+        Instrument made = Objects.requireNonNullElse(instruments.putIfAbsent(id, created), created);
         if (shown) {
             metrics.changed(this);
         }

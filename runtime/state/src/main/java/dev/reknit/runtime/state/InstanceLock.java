@@ -27,8 +27,11 @@ public final class InstanceLock extends ReentrantLock {
     private static final long serialVersionUID = 1;
 
     /** By identity, for objects that have no place for it. A lock stays as long as its object does, so all calls find the same. */
-    private static final Cache<Object, InstanceLock> LOCKS =
-            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+    private static final class UntrackedLocks {
+        // In a class of its own, so that Caffeine is loaded only if it is needed.
+        static final Cache<Object, InstanceLock> CACHE =
+                Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+    }
 
     private static final Undo COMMITTED = new CommittedUndo();
 
@@ -222,7 +225,7 @@ public final class InstanceLock extends ReentrantLock {
             InstanceLock lock = tracked.reknit$lock();
             return lock != null ? lock : create(tracked);
         }
-        return LOCKS.get(object, any -> new InstanceLock());
+        return UntrackedLocks.CACHE.get(object, any -> new InstanceLock());
     }
 
     private static InstanceLock create(Tracked object) {

@@ -50,8 +50,11 @@ public abstract class Keeper {
     }
 
     /** The numbers of those who have an object that bears the mark of another one. By identity. */
-    private static final Cache<Object, Set<Long>> SHARED =
-            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+    private static final class Sharers {
+        // In a class of its own, so that Caffeine is loaded only if it is needed.
+        static final Cache<Object, Set<Long>> CACHE =
+                Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+    }
 
     /** Whether there was ever such an object. */
     private static volatile boolean anyShared;
@@ -139,14 +142,14 @@ public abstract class Keeper {
         if (id == 0 || other == id || find(other) == null) {
             return false;
         }
-        SHARED.get(object, any -> ConcurrentHashMap.newKeySet()).add(id);
+        Sharers.CACHE.get(object, any -> ConcurrentHashMap.newKeySet()).add(id);
         anyShared = true;
         return true;
     }
 
     /** Who has {@linkplain #share noted} that they have an object that bears the mark of another one, and are still in use. They may have given it away since. */
     public static List<Keeper> sharing(Object object) {
-        Set<Long> ids = anyShared ? SHARED.getIfPresent(object) : null;
+        Set<Long> ids = anyShared ? Sharers.CACHE.getIfPresent(object) : null;
         return ids == null
                 ? List.of()
                 : ids.stream().map(Keeper::find).filter(Objects::nonNull).toList();

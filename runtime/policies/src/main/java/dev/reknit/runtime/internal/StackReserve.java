@@ -1,11 +1,11 @@
-package dev.reknit.runtime;
+package dev.reknit.runtime.internal;
 
 /**
  * Keeps the set-up of policies away from the end of the stack. Set-up initializes classes, the JDK's among them, and a
  * class whose initializer overflows the stack is unusable until the process ends. Overflowing here first does no harm:
  * a frame further up, or the next call, does the set-up.
  */
-final class StackReserve {
+public final class StackReserve {
     /** At about 150 bytes for a compiled frame and 250 for an interpreted one, 60 to 100 kB. */
     private static final int FRAMES = 400;
 
@@ -19,7 +19,7 @@ final class StackReserve {
     private int nextProbe;
 
     /** Checks before the first call of a method, which may have to read the configuration. */
-    void requireOnce() {
+    public void requireOnce() {
         if (!wasChecked) {
             require();
             wasChecked = true;
@@ -30,7 +30,7 @@ final class StackReserve {
      * Checks while an overflow unwinds the frames of a method. A failed probe makes the JVM walk the whole stack, so
      * the distance between probes grows.
      */
-    void requireDuring(StackOverflowError overflow) {
+    public void requireDuring(StackOverflowError overflow) {
         if (overflowId != System.identityHashCode(overflow)) {
             overflowId = System.identityHashCode(overflow);
             unwound = 0;
@@ -49,7 +49,7 @@ final class StackReserve {
      *
      * @throws StackOverflowError if it has not
      */
-    static void require() {
+    public static void require() {
         try {
             long unused = descend(FRAMES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
         } catch (StackOverflowError exhausted) {
