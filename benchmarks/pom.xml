@@ -334,6 +334,8 @@
                                 <exclude>dev.reknit.benchmarks.site.*$ReknitAspectJ</exclude>
                                 <!-- Written as the weaver leaves it, so that peers can save it, too. -->
                                 <exclude>dev.reknit.benchmarks.store.Parcel</exclude>
+                                <!-- Also runs the peers, without Reknit's jars. -->
+                                <exclude>dev.reknit.benchmarks.startup.FirstUse</exclude>
                             </excludes>
                         </configuration>
                     </execution>

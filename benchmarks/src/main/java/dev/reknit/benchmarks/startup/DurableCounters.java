@@ -5,7 +5,7 @@ import dev.reknit.Journaled;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The durable object of {@link FirstUse}. Nested there, it would have all contenders woven for rollback. */
+/** The durable object of {@link FirstUse}. */
 @Checkpointed(name = "counters")
 final class DurableCounters {
     private final Map<String, Long> totals = new HashMap<>();

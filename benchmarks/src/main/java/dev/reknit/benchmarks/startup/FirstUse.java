@@ -2,8 +2,6 @@ package dev.reknit.benchmarks.startup;
 
 import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
-import dev.reknit.CircuitBreaker;
-import dev.reknit.Retry;
 import io.github.resilience4j.retry.RetryConfig;
 import java.io.IOException;
 import java.sql.Connection;
@@ -25,7 +23,7 @@ public final class FirstUse {
         LoggerFactory.getLogger(FirstUse.class).info("started");
         long begin = System.nanoTime();
         switch (arguments[0]) {
-            case "Reknit" -> new WithReknit().call();
+            case "Reknit" -> new AnnotatedCall().call();
             case "Resilience4j" -> WithResilience4j.call();
             case "Failsafe" -> WithFailsafe.call();
             case "Reknit store" -> new DurableCounters().add("visits");
@@ -36,19 +34,11 @@ public final class FirstUse {
         System.out.println(System.nanoTime() - begin);
     }
 
-    private static String work() throws IOException {
+    static String work() throws IOException {
         if (failures-- > 0) {
             throw new IOException("unavailable");
         }
         return "done";
-    }
-
-    static final class WithReknit {
-        @Retry(jitter = 0)
-        @CircuitBreaker
-        String call() throws IOException {
-            return work();
-        }
     }
 
     static final class WithResilience4j {
