@@ -10,7 +10,7 @@
     <artifactId>reknit-distribution</artifactId>
     <packaging>pom</packaging>
     <name>Reknit: distribution</name>
-    <description>The command line with its launcher, support for PostgreSQL, S3 and SFTP, and the agent.</description>
+    <description>The command line with its launcher, support for clusters, PostgreSQL, S3 and SFTP, and the agent.</description>
 
     <!-- The jar of reknit-cli contains the runtime, so the exclusions keep a second copy off the class path. -->
     <dependencies>
@@ -32,6 +32,17 @@
             <exclusions>
                 <exclusion>
                     <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-cluster</artifactId>
+            <version>${project.version}</version>
+            <exclusions>
+                <exclusion>
+                    <groupId>dev.reknit</groupId>
                     <artifactId>*</artifactId>
                 </exclusion>
             </exclusions>

@@ -78,6 +78,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.job }}: {{ $labels.instance }} reaches no majority of {{ $labels.store }}, and rejects calls"
+      - alert: ReknitMemberUnhealthy
+        expr: ft_cluster_healthy == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }}: {{ $labels.instance }} does not apply the entries of {{ $labels.store }}"
       - alert: ReknitMemberUnreachable
         expr: max by (job, store) (ft_cluster_members{state="unreachable"}) > 0
         for: 5m

@@ -9,7 +9,7 @@
 
     <artifactId>reknit-cluster</artifactId>
     <name>Reknit: clusters</name>
-    <description>Has durable objects on several machines, where they behave as one.</description>
+    <description>Replicates durable objects across machines with Raft.</description>
 
     <properties>
         <forkCount>${test.jvms}</forkCount>
@@ -40,6 +40,12 @@
             <version>${ratis.version}</version>
             <scope>runtime</scope>
         </dependency>
+        <!-- Builds the certificate for a shared secret. Bouncy Castle's signed jars would break shaded applications. -->
+        <dependency>
+            <groupId>org.wildfly.security</groupId>
+            <artifactId>wildfly-elytron-x500-cert</artifactId>
+            <version>2.6.4.Final</version>
+        </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
@@ -53,6 +59,12 @@
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-weaver</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-cli</artifactId>
+            <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>

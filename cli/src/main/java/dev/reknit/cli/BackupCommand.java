@@ -120,9 +120,9 @@ final class BackupCommand implements Callable<Integer> {
         if (path != null && !Files.exists(path)) {
             throw new CannotException("There is no " + source + ".");
         }
-        String outdated = place.isStore() ? ClusterFiles.warning(path) : null;
-        if (outdated != null) {
-            throw new CannotException(outdated); // A job of before the cluster must not go on as if all were well.
+        String ofCluster = path == null ? null : ClusterFiles.instead(path);
+        if (ofCluster != null) {
+            throw new CannotException("Cannot back up " + source + ": " + ofCluster);
         }
         Collection<StorePlace> objects = place.objects().values();
         Collection<StorePlace> sources = objects.isEmpty() ? List.of(place) : objects;

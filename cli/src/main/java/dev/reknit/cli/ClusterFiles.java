@@ -2,43 +2,68 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.store.ReplicatedStore;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells of the files of a cluster's members, which no command reads. They are within the folder of a store, beside what that had before the cluster. */
+/** Finds the folders of cluster members. They are inside a store's folder, next to its data from before the cluster. */
 final class ClusterFiles {
-    private static final String CURE = "A member checks its files when it starts. To see the objects, make a backup"
-            + " (reknit cluster PID backup) and restore it to another folder.";
+    private static final String REMEDY = "Back up a running cluster with: reknit cluster PID backup. Convert a stopped"
+            + " member's folder into a store with: reknit recover.";
 
     private ClusterFiles() {}
 
-    /** What to say before the store in a folder is read; null unless there is a member beside it. */
+    /** Returns the warning to print before a store is read, or null if no member is next to it. */
     static @Nullable String warning(@Nullable Path folder) {
-        String members = folder == null ? "" : members(folder);
+        List<Path> members = folder == null ? List.of() : members(folder);
         return members.isEmpty()
                 ? null
-                : "The store in " + folder + " is of the time before its cluster. What the objects hold now is in "
-                        + members + ", which is not read. " + CURE;
+                : "The store in " + folder + " predates its cluster. The current data is in " + names(members)
+                        + ", which this command does not read. " + REMEDY;
     }
 
-    /** What a folder without a store has of a cluster; null if nothing. */
+    /** Describes the members in a folder that has no store; null if there are none. */
     static @Nullable String instead(Path folder) {
-        return isOfMember(folder.toFile()) || !members(folder).isEmpty()
-                ? "it has the files of a member of a cluster. " + CURE
-                : null;
+        return members(folder).isEmpty() ? null : "it has the files of a cluster member. " + REMEDY;
     }
 
-    private static String members(Path folder) {
-        File[] members = folder.toFile()
-                .listFiles(each -> each.getName().startsWith(ReplicatedStore.FOLDER) && isOfMember(each));
-        return members == null
-                ? ""
-                : Stream.of(members).map(File::getName).sorted().collect(Collectors.joining(", "));
+    static Path onlyMember(Path folder) {
+        List<Path> members = members(folder);
+        if (members.size() != 1) {
+            throw new CannotException(
+                    members.isEmpty()
+                            ? folder + " has no cluster member. Specify the folder that contains replica-NAME."
+                            : folder + " has several members. Specify one of its folders: " + names(members) + ".");
+        }
+        return members.get(0);
     }
 
-    private static boolean isOfMember(File folder) {
-        return new File(folder, "member").isFile();
+    private static List<Path> members(Path folder) {
+        if (hasMark(folder) && (hasName(folder.toAbsolutePath().normalize()) || Files.exists(folder.resolve("lock")))) {
+            return List.of(folder);
+        }
+        File[] children = folder.toFile().listFiles(each -> each.getName().startsWith(ReplicatedStore.FOLDER));
+        return children == null
+                ? List.of()
+                : Stream.of(children)
+                        .map(File::toPath)
+                        .filter(ClusterFiles::hasMark)
+                        .sorted()
+                        .toList();
+    }
+
+    private static boolean hasName(Path folder) {
+        return String.valueOf(folder.getFileName()).startsWith(ReplicatedStore.FOLDER);
+    }
+
+    private static boolean hasMark(Path folder) {
+        return Files.isRegularFile(folder.resolve("member"));
+    }
+
+    private static String names(List<Path> members) {
+        return members.stream().map(each -> each.getFileName().toString()).collect(Collectors.joining(", "));
     }
 }

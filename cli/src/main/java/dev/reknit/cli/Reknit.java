@@ -49,6 +49,7 @@ import picocli.CommandLine.ScopeType;
             EventsCommand.class,
             BreakerCommand.class,
             ClusterCommand.class,
+            RecoverCommand.class,
             CheckpointCommand.class,
             GenerateCompletion.class
         },

@@ -1,6 +1,7 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.Store;
@@ -42,7 +43,7 @@ record StoredObject(
         StateTree tree = new StateTree();
         for (Checkpoint each : chain(checkpoint)) {
             store.readSnapshot(each.snapshot(), (number, type, data) -> {
-                if (number > 1) {
+                if (number > 1 && type != ReplicaCheckpoints.CALL) {
                     tree.record(type, LogReader.bytes(data));
                 }
             });

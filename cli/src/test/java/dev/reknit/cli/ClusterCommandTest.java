@@ -21,7 +21,11 @@ class ClusterCommandTest {
                 ClusterMXBean.class.getClassLoader(),
                 new Class<?>[] {ClusterMXBean.class},
                 (proxy, method, arguments) -> {
-                    if (!method.getName().equals("getMembers")) {
+                    if (method.getReturnType() == boolean.class) {
+                        return method.getName().equals("isHealthy");
+                    } else if (method.getName().equals("getProblem")) {
+                        return "it lags";
+                    } else if (!method.getName().equals("getMembers")) {
                         throw new IllegalStateException("No " + method.getName() + " " + Arrays.toString(arguments));
                     }
                     return List.of(
@@ -55,14 +59,16 @@ class ClusterCommandTest {
                             "b       two:2    unreachable     -        -    -",
                             "b: no answer");
             assertThat(shown.code()).isEqualTo(Reknit.FOUND);
+            assertThat(Shelf.run("cluster", pid, "health")).isEqualTo(new Shelf.Said(0, "healthy\n", ""));
+            assertThat(Shelf.run("cluster", pid, "ready")).isEqualTo(new Shelf.Said(1, "not ready: it lags\n", ""));
             assertThat(Shelf.run("cluster", pid, "--json").out()).contains("\"role\":\"LEADER\"");
             assertThat(Shelf.run("cluster", pid, "add", "c=three:3").err()).contains("No add [c, three:3].");
             assertThat(Shelf.run("cluster", pid, "remove", "b").err()).contains("No remove [b].");
             assertThat(Shelf.run("cluster", pid, "lead", "b").err()).contains("No lead [b].");
             assertThat(Shelf.run("cluster", pid, "skip", 7).err()).contains("No skip [7].");
             assertThat(Shelf.run("cluster", pid, "backup").code()).isEqualTo(Reknit.CANNOT);
-            assertThat(Shelf.run("cluster", pid, "skip", "all").err()).contains("is no action; allowed: add");
-            assertThat(Shelf.run("cluster", pid, "--store", "other").err()).contains("is meant: default.");
+            assertThat(Shelf.run("cluster", pid, "skip", "all").err()).contains("is not an action; allowed: health");
+            assertThat(Shelf.run("cluster", pid, "--store", "other").err()).contains("--store: default.");
         } finally {
             program.destroyForcibly().waitFor();
         }

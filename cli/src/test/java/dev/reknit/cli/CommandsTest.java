@@ -67,9 +67,10 @@ class CommandsTest {
                 .isEqualTo(new Shelf.Said(
                         0,
                         before.out(),
-                        "The store in " + folder + " is of the time before its cluster. What the objects hold now is in"
-                                + " replica-a, which is not read. A member checks its files when it starts. To see the objects,"
-                                + " make a backup (reknit cluster PID backup) and restore it to another folder.\n"));
+                        "The store in " + folder
+                                + " predates its cluster. The current data is in replica-a, which this command"
+                                + " does not read. Back up a running cluster with: reknit cluster PID backup."
+                                + " Convert a stopped member's folder into a store with: reknit recover.\n"));
     }
 
     @Test
@@ -77,18 +78,20 @@ class CommandsTest {
         addMember(folder);
         Shelf.Said said = Shelf.run("backup", folder, "--to", backups);
         assertThat(said.code()).isEqualTo(Reknit.CANNOT);
-        assertThat(said.err()).contains("is of the time before its cluster", "reknit cluster PID backup");
+        assertThat(said.err()).contains("cluster member", "reknit cluster PID backup");
         assertThat(backups).isEmptyDirectory();
     }
 
     @Test
     void memberThatWasNeverAlone_hasNoStore(@TempDir Path other) throws Exception {
         Path member = addMember(other);
-        for (Shelf.Said each :
-                List.of(Shelf.run("show", other), Shelf.run("verify", other), Shelf.run("show", member))) {
+        for (Shelf.Said each : List.of(
+                Shelf.run("show", other),
+                Shelf.run("verify", other),
+                Shelf.run("show", member),
+                Shelf.run("backup", other, "--to", folder.resolve("b")))) {
             assertThat(each.code()).isEqualTo(Reknit.CANNOT);
-            assertThat(each.err())
-                    .contains("is not a store: it has the files of a member of a cluster. A member checks");
+            assertThat(each.err()).contains("it has the files of a cluster member", "reknit recover");
         }
     }
 
@@ -300,7 +303,7 @@ class CommandsTest {
                                 "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, in-doubt, doubts,"
                                         + " verify, repair, copy, backup, backups, files, restore, forget, init, rekey, standby,"
                                         + " takeover, generations, stranded, quorum, export,"
-                                        + " status, reliability, top, events, breaker, cluster, checkpoint, generate-completion.\nMore: reknit --help\n"));
+                                        + " status, reliability, top, events, breaker, cluster, recover, checkpoint, generate-completion.\nMore: reknit --help\n"));
         assertThat(Shelf.run().err()).contains("Usage: reknit");
         assertThat(Shelf.run("list").err())
                 .startsWith("reknit: Missing required parameter: 'FOLDER'\nUsage: reknit list");

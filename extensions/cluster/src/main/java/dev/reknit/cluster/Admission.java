@@ -9,20 +9,27 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this member comes into its group, and back into it. One whose folder is empty may be new, or have lost what it has acknowledged and whom it has voted for; nobody can tell. So it
- * has no vote until the leader has admitted it ({@link Membership}). One whose files are damaged becomes such a one.
+ * Brings this member into its cluster, and back into it after a failure. A member with an empty folder may be new, or
+ * may have lost its acknowledgements and votes, so it does not vote until the leader admits it ({@link Membership}). A
+ * member with damaged files is rebuilt the same way. One that cannot write stops until its disk accepts writes again.
  *
- * <p>If all members are there and none has a group, one begins it: the first by name of those that have a former store, or else of all. For one thread.
+ * <p>If all members are running and none has a group, one founds it: the first by name among those with existing data,
+ * or else among all. For one thread.
  */
 final class Admission {
-    private static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final String FORMER_MEMBER = "its data belongs to a cluster that was replaced by a recovery. Stop it,"
+            + " move its folder away, and start it again to join the new cluster";
+
+    private static final long MIN_RESTART_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_RESTART_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ClusterSettings settings;
     private final Node node;
     private final Reports reports;
     private final Membership membership;
     private final Monitor monitor;
-    private long restartedNanos = System.nanoTime() - RESTART_NANOS;
+    private long restartedNanos = System.nanoTime() - MAX_RESTART_NANOS;
+    private long restartDelayNanos = MIN_RESTART_NANOS;
 
     Admission(ClusterSettings settings, Node node, Reports reports, Membership membership, Monitor monitor) {
         this.settings = settings;
@@ -34,6 +41,54 @@ final class Admission {
 
     /** Takes the next step, if this member is not in the group. */
     void goOn(List<Report> all) throws IOException {
+        String storageFailure = node.storageFailure();
+        if (node.isFenced()) {
+            monitor.out(ClusterCode.CLUSTER_MEMBER_FENCED, FORMER_MEMBER);
+        } else if (storageFailure != null) {
+            awaitDisk(storageFailure);
+        } else if (settings.isListener()) {
+            listen(all);
+        } else if (isReplaced(all)) {
+            node.fence();
+        } else {
+            vote(all);
+        }
+    }
+
+    private void awaitDisk(String failure) throws IOException {
+        monitor.storageFailed(failure);
+        node.suspend(failure);
+        if (isRestartDue() && node.probeDisk() == null) {
+            node.start();
+            if (!node.hasEnded()) {
+                monitor.storageRecovered();
+            }
+        }
+    }
+
+    private boolean isReplaced(List<Report> all) {
+        long own = node.generation();
+        return own != Report.NO_GENERATION && all.stream().anyMatch(each -> each.generation() > own);
+    }
+
+    /** A listener has promised nothing, so it restarts with an empty log after any failure. */
+    private void listen(List<Report> all) throws IOException {
+        Report own = reports.own();
+        Report leader = leader(all, own);
+        if (node.hasEnded()) {
+            restart();
+        } else if (isReplaced(all) || node.hasMissedMembers()) {
+            node.start();
+        } else if (leader != null && !leader.knows(own.peer())) {
+            apply(leader);
+        } else if (node.member() != null) {
+            monitor.admitted();
+        } else if (leader == null) {
+            monitor.waiting("the voting members have no leader that could admit it");
+        }
+    }
+
+    private void vote(List<Report> all) throws IOException {
         Report own = reports.own();
         Report leader = leader(all, own);
         String damage = node.damage();
@@ -41,7 +96,7 @@ final class Admission {
             mend(leader, "its files are damaged (" + damage + ")");
         } else if (leader != null && !leader.knows(own.peer()) && isCertain(leader, own)) {
             if (own.knows(own.peer()) || node.hasEnded()) {
-                monitor.renewed("the others have taken it out", node.startAnew());
+                monitor.renewed("it was removed from the cluster", node.startAnew());
             }
             apply(leader);
         } else if (node.hasEnded()) {
@@ -50,13 +105,14 @@ final class Admission {
             node.start();
         } else if (own.votes()) {
             monitor.admitted();
-        } else if (all.stream().allMatch(each -> each.peers().isEmpty())
+        } else if (all.stream().allMatch(each -> each.peers().isEmpty() && !each.stopped())
                 && own.peers().isEmpty()) {
             found(all, own);
         } else if (leader == null) {
-            monitor.waiting("the others have no leader that could admit it");
+            monitor.waiting("the others have no leader that could admit it"
+                    + (own.inherits() ? ". To found a new cluster from its data, start them with empty folders" : ""));
         } else if (own.peers().isEmpty() && leader.knows(own.peer())) {
-            mend(leader, "its log is gone");
+            mend(leader, "its log is missing");
         }
     }
 
@@ -88,13 +144,25 @@ final class Admission {
             monitor.out(
                     ClusterCode.CLUSTER_REBUILD_BLOCKED,
                     why
-                            + ". It is rebuilt when the others have a majority without it; if they never will, restore a backup");
+                            + ". It is rebuilt when the others have a majority without it; if they are lost, see reknit recover --help");
         }
     }
 
+    /** Backs off while restarts do not last. */
+    private boolean isRestartDue() {
+        long elapsed = System.nanoTime() - restartedNanos;
+        if (elapsed < restartDelayNanos) {
+            return false;
+        }
+        restartedNanos += elapsed;
+        restartDelayNanos = elapsed > 2 * MAX_RESTART_NANOS
+                ? MIN_RESTART_NANOS
+                : Math.min(restartDelayNanos + MIN_RESTART_NANOS, MAX_RESTART_NANOS);
+        return true;
+    }
+
     private void restart() throws IOException {
-        if (System.nanoTime() - restartedNanos >= RESTART_NANOS) {
-            restartedNanos = System.nanoTime();
+        if (isRestartDue()) {
             monitor.out(
                     ClusterCode.CLUSTER_SERVER_RESTARTING, "its Raft server stopped; see the log of org.apache.ratis");
             node.start();
@@ -102,7 +170,7 @@ final class Admission {
     }
 
     private void apply(Report leader) throws IOException {
-        node.enter(false);
+        node.enter(false, leader.generation());
         try {
             membership.apply(leader.peer());
         } catch (Unanswered no) {
@@ -141,7 +209,9 @@ final class Admission {
                 .peer()
                 .equals(own.peer())) {
             membership.checkAddress(own.peer());
-            node.enter(true);
+            // Existing data may come from an earlier cluster, whose members must not mix with this one's.
+            boolean succeeds = own.inherits() && all.stream().allMatch(each -> each.protocol() >= Protocol.REMOVAL);
+            node.enter(true, succeeds ? System.currentTimeMillis() : 0);
         }
     }
 }

@@ -62,7 +62,7 @@ final class Calls {
 
     void answer(Reception reception, ReplicatedState state) {
         reception.onLater(Question.APPEND, from -> {
-            if (!isFormed(state)) {
+            if (!settings.isFormed(state)) {
                 throw Unanswered.notNow("the first start needs all members");
             }
             // The leader adds the secrets, since a caller that lags may not know of the upgrade.
@@ -85,14 +85,9 @@ final class Calls {
         });
     }
 
-    /** The member that begins a group is its majority until it has admitted the others. Nothing is acknowledged before that. */
-    boolean isFormed(ReplicatedState state) {
-        return state.hasCalls() || state.admitted().size() >= settings.members().size();
-    }
-
     /** Waits until the group has its members, and this one has all that is in its log. */
     void awaitFormed(ReplicatedState state, String method) {
-        if (!reads.await(() -> isFormed(state))) {
+        if (!reads.await(() -> settings.isFormed(state))) {
             throw reads.noMajority(method);
         }
         reads.awaitNewest(method);

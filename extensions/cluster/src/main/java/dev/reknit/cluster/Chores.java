@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** What a member does again and again beside calls, each on a thread of its own. What goes wrong is told, and tried again. */
+/** Runs a member's periodic tasks, each on its own thread. A failure is reported, and the task runs again. */
 final class Chores implements AutoCloseable {
     private static final long BUSY_MILLIS = 150;
     private static final long CALM_MILLIS = 500;
@@ -21,6 +21,19 @@ final class Chores implements AutoCloseable {
 
     Chores(Monitor monitor) {
         this.monitor = monitor;
+    }
+
+    /** A step that is never urgent. */
+    @FunctionalInterface
+    interface Routine {
+        void run() throws IOException;
+    }
+
+    void startRoutine(String name, Routine routine) {
+        start(name, () -> {
+            routine.run();
+            return true;
+        });
     }
 
     void start(String name, Chore chore) {

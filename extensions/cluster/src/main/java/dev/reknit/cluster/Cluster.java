@@ -12,7 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a store, to look at and to change while they run. {@code reknit cluster} and JMX call the same. Safe for use by several threads.
+ * Inspects and changes the members of a store's cluster. {@code reknit cluster} and JMX use the same operations.
+ * Thread-safe.
  *
  * <pre>{@code
  * Cluster cluster = Cluster.of("default");
@@ -27,6 +28,7 @@ public final class Cluster implements ClusterMXBean, Managed {
     private final Reports reports;
     private final Calls calls;
     private final Monitor monitor;
+    private final Health health;
     private final @Nullable BackupSchedule backups;
 
     Cluster(
@@ -35,6 +37,7 @@ public final class Cluster implements ClusterMXBean, Managed {
             Reports reports,
             Calls calls,
             Monitor monitor,
+            Health health,
             @Nullable BackupSchedule backups) {
         this.backups = backups;
         this.settings = settings;
@@ -42,10 +45,11 @@ public final class Cluster implements ClusterMXBean, Managed {
         this.reports = reports;
         this.calls = calls;
         this.monitor = monitor;
+        this.health = health;
     }
 
     /**
-     * That of a store. Starts this member, if no object has done so.
+     * Returns the cluster of a store, and starts this member if it is not running yet.
      *
      * @throws IllegalArgumentException if the store has no other members, or a setting is not allowed
      * @throws dev.reknit.runtime.store.StoreException if the member cannot start
@@ -55,8 +59,8 @@ public final class Cluster implements ClusterMXBean, Managed {
         if (Stores.of(Environment.current()).replicated(store, loader) instanceof ClusterStore started) {
             return started.cluster();
         }
-        throw new IllegalArgumentException("Store " + store + " is not on several machines. Set reknit.store." + store
-                + ".type = cluster, and two members or more");
+        throw new IllegalArgumentException("Store " + store + " is not replicated. Set reknit.store." + store
+                + ".type = cluster, and list at least two members");
     }
 
     @Override
@@ -66,7 +70,22 @@ public final class Cluster implements ClusterMXBean, Managed {
 
     @Override
     public List<MemberStatus> getMembers() {
-        return Monitor.statuses(reports.all());
+        return Monitor.statuses(reports.withListeners(reports.all()));
+    }
+
+    @Override
+    public boolean isHealthy() {
+        return health.isHealthy();
+    }
+
+    @Override
+    public boolean isReady() {
+        return health.isReady();
+    }
+
+    @Override
+    public String getProblem() {
+        return health.problem();
     }
 
     @Override
@@ -99,20 +118,20 @@ public final class Cluster implements ClusterMXBean, Managed {
     public long backUp() {
         BackupSchedule schedule = backups;
         if (schedule == null) {
-            throw new IllegalStateException("Member " + settings.self()
-                    + " does not know where backups go. Set reknit.store." + settings.name() + ".backup.to");
+            throw new IllegalStateException("Member " + settings.self() + " has no backup target. Set reknit.store."
+                    + settings.name() + ".backup.to");
         }
         long[] number = {0};
         plainly(() -> number[0] = schedule.backUp().number());
         return number[0];
     }
 
-    /** Has a task fail with an exception that a client of JMX can read, which has none of these classes. */
+    /** Converts failures to an exception that a JMX client can read without Reknit's classes. */
     static void plainly(Runnable task) {
         try {
             task.run();
         } catch (Unanswered no) {
-            throw new IllegalStateException((no.mayBeDone() ? "Not known to be done: " : "Not done: ") + no.why());
+            throw new IllegalStateException((no.mayBeDone() ? "Outcome unknown: " : "Rejected: ") + no.why());
         } catch (FaultToleranceException failure) {
             throw new IllegalStateException(failure.getMessage());
         }

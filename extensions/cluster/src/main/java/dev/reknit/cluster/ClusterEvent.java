@@ -7,12 +7,12 @@ import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Severity;
 
-/** What happens to a member of a cluster. */
+/** An event of a cluster member. */
 public sealed interface ClusterEvent extends ExtensionEvent {
-    /** The store whose objects the members have. */
+    /** Returns the name of the store. */
     String store();
 
-    /** The name of this member. */
+    /** Returns the name of this member. */
     String member();
 
     @Override
@@ -45,7 +45,7 @@ public sealed interface ClusterEvent extends ExtensionEvent {
     }
 
     /**
-     * Another member leads from now on.
+     * A new leader was elected.
      *
      * @param leader its name
      */
@@ -67,7 +67,7 @@ public sealed interface ClusterEvent extends ExtensionEvent {
         }
     }
 
-    /** For a while there has been no leader: this member reaches no majority of the others. */
+    /** This member has had no leader or no quorum for three election timeouts. */
     record WithoutLeader(String store, String member) implements ClusterEvent {
         @Override
         public EventCode eventCode() {
@@ -86,9 +86,9 @@ public sealed interface ClusterEvent extends ExtensionEvent {
     }
 
     /**
-     * The member was so far behind that it has got all objects from the leader.
+     * The member was too far behind to catch up from the log, and installed a snapshot from the leader.
      *
-     * @param index the last entry of the log that is in them
+     * @param index the last log entry that the snapshot includes
      */
     record Installed(String store, String member, long index) implements ClusterEvent {
         @Override
@@ -109,10 +109,10 @@ public sealed interface ClusterEvent extends ExtensionEvent {
     }
 
     /**
-     * An object does not go on in this member, since it cannot make a call.
+     * An object has stopped on this member, because a call cannot be applied to it.
      *
      * @param object its class and key
-     * @param reason why not
+     * @param reason the cause
      */
     record Stuck(String store, String member, String object, String reason) implements ClusterEvent {
         @Override
@@ -138,7 +138,7 @@ public sealed interface ClusterEvent extends ExtensionEvent {
         }
     }
 
-    /** The call of the entry {@code index} was given up. */
+    /** The call of the entry {@code index} was skipped. */
     record Skipped(String store, String member, String object, long index) implements ClusterEvent {
         @Override
         public EventCode eventCode() {
@@ -163,7 +163,7 @@ public sealed interface ClusterEvent extends ExtensionEvent {
         }
     }
 
-    /** An object holds something else here than in the others. That came about between the entries {@code after} and {@code before}. */
+    /** An object diverged from its replicas between the entries {@code after} and {@code before}. */
     record Diverged(String store, String member, String object, long after, long before) implements ClusterEvent {
         @Override
         public EventCode eventCode() {
@@ -189,7 +189,7 @@ public sealed interface ClusterEvent extends ExtensionEvent {
         }
     }
 
-    /** An object, or the whole member, is rebuilt from the others. */
+    /** An automatic repair or change, such as a rebuilt member. The {@link ClusterCode} identifies it. */
     record Renewed(String store, String member, String reason) implements ClusterEvent {
         @Override
         public EventCode eventCode() {

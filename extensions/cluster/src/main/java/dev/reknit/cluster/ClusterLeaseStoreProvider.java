@@ -53,8 +53,9 @@ public final class ClusterLeaseStoreProvider implements LeaseStoreProvider {
         String name = settings.getOrDefault(STORE, Stores.DEFAULT);
         Stores stores = Stores.of(Environment.current());
         if (!stores.settings(name, loader).text("type", "").equals(type())) {
-            throw new IllegalArgumentException("reknit.locks.type = cluster, but store " + name
-                    + " is none. Set reknit.store." + name + ".type = cluster, or name another by reknit.locks.store");
+            throw new IllegalArgumentException(
+                    "reknit.locks.type = cluster, but store " + name + " is not a cluster. Set reknit.store." + name
+                            + ".type = cluster, or select another with reknit.locks.store");
         }
         return stores.replicated(name, loader) instanceof ClusterStore store ? store.leases(length) : null;
     }

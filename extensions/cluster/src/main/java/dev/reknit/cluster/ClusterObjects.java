@@ -99,7 +99,7 @@ final class ClusterObjects {
         int generation;
         do {
             generation = state.generation();
-            if (state.find(object) == null && !reads.await(() -> calls.isFormed(state))) {
+            if (state.find(object) == null && !reads.await(() -> settings.isFormed(state))) {
                 throw reads.noMajority(method);
             }
             reads.awaitRecent(method);

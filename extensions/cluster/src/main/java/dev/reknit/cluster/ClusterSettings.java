@@ -22,31 +22,32 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is configured for a store that several machines have.
+ * The configuration of a cluster store.
  *
- * @param name of the store
- * @param members the addresses of the members to begin with, sorted by their names
- * @param self the name of this one
- * @param folder where it keeps its part
+ * @param name the name of the store
+ * @param members the addresses of the initial voting members, sorted by name
+ * @param self this member's name, which is not among {@code members} if it is a listener
+ * @param address where the others reach this member
+ * @param folder this member's folder
  * @param bind where it listens
- * @param patience how long a call is tried
- * @param leaderTimeout how long the others wait for a leader that is silent before they elect another
- * @param maxReadAge how old a state may be that is read without asking the others
+ * @param patience the timeout of a call or read
+ * @param leaderTimeout the election timeout
+ * @param maxReadAge how stale a read may be
  * @param compareEvery the time between comparisons of the states
- * @param snapshotEvery how many calls and other entries there are between snapshots
+ * @param snapshotEvery the number of entries between snapshots
  * @param standIns whether temporary instances may execute the calls of passive objects
- * @param loader whose {@code reknit.properties} counts
- * @param tls null if members talk in the clear
+ * @param loader whose {@code reknit.properties} applies
+ * @param tls null for plaintext connections
  * @param files how backups are written
  */
 record ClusterSettings(
         String name,
         Map<String, String> members,
         String self,
+        String address,
         Path folder,
         InetSocketAddress bind,
         Duration patience,
@@ -56,11 +57,15 @@ record ClusterSettings(
         int snapshotEvery,
         boolean standIns,
         @Nullable ClassLoader loader,
-        @Nullable GrpcTlsConfig tls,
+        @Nullable Tls tls,
         FolderStoreSettings files) {
     private static final String MEMBERS = "members";
     private static final String MEMBER = "member";
+    private static final String ROLE = "role";
+    private static final String OWN_ADDRESS = "address";
     private static final String BIND = "bind";
+    private static final String TIMEOUT = "timeout";
+    private static final String ELECTION_TIMEOUT = "electionTimeout";
     private static final String PATIENCE = "patience";
     private static final String LEADER_TIMEOUT = "leaderTimeout";
     private static final String MAX_READ_AGE = "maxReadAge";
@@ -68,32 +73,45 @@ record ClusterSettings(
     private static final String SNAPSHOT_EVERY = "snapshotEvery";
     private static final String STAND_INS = "standIns";
     static final Set<String> WORDS = Set.of(
-            MEMBERS, MEMBER, BIND, PATIENCE, LEADER_TIMEOUT, MAX_READ_AGE, COMPARE_EVERY, SNAPSHOT_EVERY, STAND_INS);
+            MEMBERS,
+            MEMBER,
+            ROLE,
+            OWN_ADDRESS,
+            BIND,
+            TIMEOUT,
+            PATIENCE,
+            ELECTION_TIMEOUT,
+            LEADER_TIMEOUT,
+            MAX_READ_AGE,
+            COMPARE_EVERY,
+            SNAPSHOT_EVERY,
+            STAND_INS);
 
     private static final Pattern NAME = Pattern.compile("[^~/\\\\,]+");
     private static final Pattern ADDRESS = Pattern.compile("(?:([\\w.-]+|\\[[\\w:.%]+]):)?(\\d{1,5})");
     private static final String LOOPBACK = "127.0.0.1";
     private static final int MOST_PORT = 65_535;
 
-    /** Reads them. */
+    private enum Role {
+        VOTER,
+        LISTENER
+    }
+
     static ClusterSettings of(StoreSettings settings) {
         Map<String, String> members = members(settings);
         String self = settings.text(MEMBER, "");
-        String address = members.get(self);
-        if (address == null) {
-            throw settings.refused(
-                    MEMBER,
-                    "reknit.store." + settings.name() + ".member says which of the members this program is; allowed: "
-                            + String.join(", ", members.keySet()));
-        }
+        String address = settings.choice(ROLE, Role.VOTER) == Role.VOTER
+                ? voterAddress(settings, members, self)
+                : listenerAddress(settings, members, self);
         return new ClusterSettings(
                 settings.name(),
                 members,
                 self,
+                address,
                 folder(settings, self),
                 bind(settings, address),
-                duration(settings, PATIENCE, "10s", "1s", "5m"),
-                duration(settings, LEADER_TIMEOUT, "1s", "200ms", "1m"),
+                duration(settings, key(settings, TIMEOUT, PATIENCE), "10s", "1s", "5m"),
+                duration(settings, key(settings, ELECTION_TIMEOUT, LEADER_TIMEOUT), "1s", "200ms", "1m"),
                 duration(settings, MAX_READ_AGE, "0s", "0s", "24h"),
                 duration(settings, COMPARE_EVERY, "1m", "1s", "24h"),
                 settings.number(SNAPSHOT_EVERY, 10, Integer.MAX_VALUE, 10_000),
@@ -103,7 +121,48 @@ record ClusterSettings(
                 FolderStoreSettings.of(settings));
     }
 
-    /** Within that of a store without others. Members that were begun in the folder of the default store stay there. */
+    /** Whether the store is a plain folder, because it has no other members. */
+    static boolean isStandalone(StoreSettings settings) {
+        return members(settings).size() < 2 && settings.choice(ROLE, Role.VOTER) == Role.VOTER;
+    }
+
+    private static String voterAddress(StoreSettings settings, Map<String, String> members, String self) {
+        String address = members.get(self);
+        if (address == null) {
+            throw settings.refused(
+                    MEMBER,
+                    "reknit.store." + settings.name() + ".member must name this member; allowed: "
+                            + String.join(", ", members.keySet()) + ", or another name with role = listener");
+        } else if (!settings.text(OWN_ADDRESS, "").isEmpty()) {
+            throw settings.refused(OWN_ADDRESS, "a voting member takes its address from members. Remove this property");
+        }
+        return address;
+    }
+
+    private static String listenerAddress(StoreSettings settings, Map<String, String> members, String self) {
+        String prefix = "reknit.store." + settings.name() + ".";
+        String address = address(settings.text(OWN_ADDRESS, ""));
+        if (members.isEmpty()) {
+            throw settings.refused(ROLE, "a listener needs the voting members in " + prefix + MEMBERS);
+        } else if (members.containsKey(self) || !NAME.matcher(self).matches()) {
+            throw settings.refused(
+                    MEMBER,
+                    "a listener needs its own name in " + prefix + MEMBER
+                            + "; allowed: a name that is not in members, without ~, comma or slash");
+        } else if (address == null || members.containsValue(address)) {
+            throw settings.refused(
+                    OWN_ADDRESS,
+                    "a listener needs its own address in " + prefix + OWN_ADDRESS
+                            + "; allowed: HOST:PORT that the voting members can reach");
+        }
+        return address;
+    }
+
+    private static String key(StoreSettings settings, String name, String alias) {
+        return settings.text(name, "").isEmpty() ? alias : name;
+    }
+
+    /** A member that was first started in the folder of the default store stays there. */
     private static Path folder(StoreSettings settings, String self) {
         String own = ReplicatedStore.FOLDER + self;
         Path common = settings.path("folder", "reknit-store").resolve(own);
@@ -154,7 +213,7 @@ record ClusterSettings(
         if (address == null || !NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
                     "\"" + text.strip()
-                            + "\" is no member; allowed: NAME=HOST:PORT, or NAME=PORT on this machine, with no ~ or slash in the name");
+                            + "\" is not a valid member; allowed: NAME=HOST:PORT, or NAME=PORT on this machine, with no ~ or slash in the name");
         }
         return new Peer(name, address);
     }
@@ -165,7 +224,16 @@ record ClusterSettings(
         return port < 1 || port > MOST_PORT ? null : Objects.requireNonNullElse(parts.group(1), LOOPBACK) + ":" + port;
     }
 
-    /** What is less safe than it may seem. */
+    /** The founder is a majority by itself until it has admitted the others. Nothing is acknowledged before that. */
+    boolean isFormed(ReplicatedState state) {
+        return state.hasCalls() || state.admitted().size() >= members.size();
+    }
+
+    boolean isListener() {
+        return !members.containsKey(self);
+    }
+
+    /** Returns the warnings about insecure settings. */
     List<Notice> warnings() {
         List<Notice> all = new ArrayList<>();
         if (tls == null && !bind.getAddress().isLoopbackAddress()) {

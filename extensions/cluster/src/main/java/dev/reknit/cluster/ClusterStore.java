@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ final class ClusterStore implements ReplicatedStore {
     private final Connections connections;
     private final Reads reads;
     private final Calls calls;
+    private final Health health;
     private final Reports reports;
     private final Protocol protocol;
     private final Membership membership;
@@ -62,11 +64,20 @@ final class ClusterStore implements ReplicatedStore {
         node = new Node(settings, folder, state, reception, monitor);
         connections = new Connections(settings, node, reception);
         reads = new Reads(settings, node, connections, monitor);
-        reports = new Reports(settings, node, state, connections, monitor, !former.isEmpty());
+        health = new Health(settings, node, state, monitor);
+        reports = new Reports(settings, node, state, connections, health, !former.isEmpty());
         clock = new ClockExchange(settings, node, state, connections, monitor);
         calls = new Calls(settings, node, connections, pending, reads, reports, monitor, clock);
         protocol = new Protocol(node, state, monitor);
-        membership = new Membership(settings, node, state, connections, reports, former, protocol);
+        membership = new Membership(
+                settings,
+                node,
+                state,
+                connections,
+                reports,
+                former,
+                protocol,
+                new Listeners(settings, node, reports, monitor));
         admission = new Admission(settings, node, reports, membership, monitor);
         standIns = new ReplicaStandIns(settings.name(), this, settings.loader(), environment);
         StateTransfers transfers = new StateTransfers(node, state, connections, reads, monitor);
@@ -76,7 +87,7 @@ final class ClusterStore implements ReplicatedStore {
         erasure = new Erasure(settings, node, state, snapshots, former, calls, reads, reports);
         objects = new ClusterObjects(settings, state, calls, reads, former, compaction, monitor);
         backups = BackupSchedule.ofCopies(settings.name(), environment, settings.loader(), this::copy);
-        cluster = new Cluster(settings, membership, reports, calls, monitor, backups);
+        cluster = new Cluster(settings, membership, reports, calls, monitor, health, backups);
         chores = new Chores(monitor);
         reception.on(Question.REPORT, from -> Wire.bytes(reports.own()::write));
         reception.on(Question.END, from -> Wire.bytes(LogEnd.of(node)::write));
@@ -121,9 +132,15 @@ final class ClusterStore implements ReplicatedStore {
             throw failure;
         }
         settings.warnings().forEach(monitor::troubled);
-        monitor.watch(state);
+        monitor.watch(state, health);
         environment.states().replaceNamed(settings.name(), Cluster.class, cluster);
         environment.shown(Cluster.class);
+        Tls tls = settings.tls();
+        if (tls != null) {
+            chores.startRoutine("tls", () -> tls.reload(monitor, Instant.now()));
+        }
+        chores.startRoutine("addresses", new Addresses(settings, node, connections)::refresh);
+        chores.startRoutine("listeners", membership::evictListeners);
         chores.start("members", this::lookAtMembers);
         chores.start("objects", this::lookAtObjects);
         chores.start("snapshots", this::lookAtFiles);
@@ -136,22 +153,24 @@ final class ClusterStore implements ReplicatedStore {
 
     private boolean lookAtMembers() throws IOException {
         List<Report> all = reports.all();
+        // The connection for vote requests may back off for minutes. A leader resets its own backoff.
         all.stream()
-                .filter(each -> each.answers() && !monitor.reaches(each.peer()))
+                .filter(each -> !node.leads() && each.answers() && !monitor.reaches(each.peer()))
                 .forEach(each -> node.reconnect(each.peer()));
         boolean quorum = node.leader() != null
                 && all.stream().filter(Report::votes).count() > node.peers().size() / 2;
         if (!connections.isClosed()) {
             monitor.saw(all, quorum);
+            health.update(all);
             admission.goOn(all);
-            protocol.negotiate(all);
+            protocol.negotiate(node.leads() && state.protocol() < Protocol.NEWEST ? reports.withListeners(all) : all);
         }
-        return quorum;
+        return health.isReady();
     }
 
     private boolean lookAtObjects() {
         state.forgetCollected();
-        if (node.leader() != null && calls.isFormed(state)) {
+        if (node.leader() != null && settings.isFormed(state)) {
             comparison.goOn();
             objects.importRecovered();
             if (former.needsReconciling()) {
@@ -331,7 +350,7 @@ final class ClusterStore implements ReplicatedStore {
         try {
             node.close();
         } catch (IOException e) {
-            throw new StoreException("The " + this + " did not end in good order; what was acknowledged is safe", e);
+            throw new StoreException("The " + this + " did not shut down cleanly; acknowledged calls are durable", e);
         }
     }
 

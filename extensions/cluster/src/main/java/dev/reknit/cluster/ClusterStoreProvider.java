@@ -1,10 +1,12 @@
 package dev.reknit.cluster;
 
 import dev.reknit.runtime.store.FolderStoreProvider;
+import dev.reknit.runtime.store.MemberContents;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreProvider;
 import dev.reknit.runtime.store.StoreSettings;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,11 @@ public final class ClusterStoreProvider implements StoreProvider {
 
     @Override
     public @Nullable ReplicatedStore replicate(StoreSettings settings) {
-        return ClusterSettings.members(settings).size() < 2 ? null : ClusterStore.open(ClusterSettings.of(settings));
+        return ClusterSettings.isStandalone(settings) ? null : ClusterStore.open(ClusterSettings.of(settings));
+    }
+
+    @Override
+    public MemberContents readMember(Path folder, Set<Long> skipped) {
+        return OfflineMember.read(folder, skipped);
     }
 }

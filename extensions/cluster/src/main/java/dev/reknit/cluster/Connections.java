@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -30,7 +31,9 @@ final class Connections implements AutoCloseable {
     Connections(ClusterSettings settings, Node node, Reception reception) {
         this.node = node;
         this.reception = reception;
-        this.tls = GrpcUtil.buildSslContextForClient(settings.tls());
+        this.tls = settings.tls() == null
+                ? null
+                : GrpcUtil.buildSslContextForClient(settings.tls().config());
     }
 
     /** Completes with the answer, or with what {@link Unanswered#of} explains. This member itself has no time limit. */
@@ -97,7 +100,15 @@ final class Connections implements AutoCloseable {
         return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
     }
 
-    /** Whether nobody will answer any more. */
+    /** Closes the connections to all other addresses, such as those of departed listeners, once they are idle. */
+    void retain(Set<String> addresses) {
+        channels.forEach((address, channel) -> {
+            if (!addresses.contains(address) && channels.remove(address, channel)) {
+                channel.shutdown();
+            }
+        });
+    }
+
     boolean isClosed() {
         return closed;
     }

@@ -62,9 +62,9 @@ final class Erasure {
         String member = settings.self();
         try {
             erase();
-            for (Report each : reports.all()) {
+            for (Report each : reports.withListeners(reports.all())) {
                 member = each.peer().name();
-                if (each.votes()) {
+                if (each.isInService()) {
                     var unused = Connections.await(connections.ask(each.peer(), Question.ERASE, to -> {}, LIMIT));
                 }
             }

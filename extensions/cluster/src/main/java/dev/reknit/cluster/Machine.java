@@ -32,6 +32,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 
 /** Connects a {@link ReplicatedState} with Ratis: gives it the entries of the log, and writes and reads its snapshots. */
 final class Machine extends BaseStateMachine {
@@ -55,6 +56,8 @@ final class Machine extends BaseStateMachine {
     private volatile long savedPlace = RaftLog.INVALID_LOG_INDEX;
 
     private volatile Roster roster = new Roster(RaftLog.INVALID_LOG_INDEX, "");
+
+    private volatile @Nullable String logFailure;
 
     Machine(ReplicatedState state, Monitor monitor, int snapshotEvery) {
         this.state = state;
@@ -115,7 +118,13 @@ final class Machine extends BaseStateMachine {
         }
         Path file = storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
         if (!Files.exists(file)) { // Else the checksum beside it would be wrong for a moment.
-            MemberFolder.replace(file, state::write);
+            try {
+                MemberFolder.replace(file, state::write);
+                monitor.resolved(ClusterCode.CLUSTER_SNAPSHOT_FAILED);
+            } catch (IOException failure) {
+                monitor.troubled(ClusterCode.CLUSTER_SNAPSHOT_FAILED.with(file.getParent(), failure));
+                throw failure;
+            }
         }
         FileInfo info = new FileInfo(file, MD5FileUtil.computeAndSaveMd5ForFile(file.toFile()));
         MemberFolder.syncName(file);
@@ -170,6 +179,20 @@ final class Machine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         monitor.elected(Peer.name(leader.toString()));
+    }
+
+    /** Ratis rejects all later entries, but keeps running. */
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        if (logFailure == null) {
+            logFailure = Unanswered.rootOf(cause).toString();
+        }
+    }
+
+    /** Returns why the log could not be written, or null. */
+    @Nullable
+    String logFailure() {
+        return logFailure;
     }
 
     private void advance() {

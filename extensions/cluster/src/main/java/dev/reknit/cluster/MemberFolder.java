@@ -13,10 +13,20 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import org.apache.ratis.util.FileUtils;
+import org.jspecify.annotations.Nullable;
 
-/** The folder of a member. A mark in it has its id: with another folder, it is another member, since it has forgotten what it acknowledged and whom it voted for. */
+/**
+ * The folder of a member. It holds the member's id: with another folder it is another member, because it has forgotten
+ * its acknowledgements and votes.
+ */
 final class MemberFolder implements AutoCloseable {
-    private static final String MARK = "member";
+    static final String MARK = "member";
+    static final String LOCK = "lock";
+    private static final String GENERATION = "generation";
+    private static final String FENCED = "fenced";
+
+    /** The largest entry, and the space that Ratis preallocates behind it. */
+    private static final int PROBE_BYTES = RatisSettings.MOST_BYTES + (1 << 20);
 
     private final ClusterSettings settings;
     private final Path folder;
@@ -27,7 +37,7 @@ final class MemberFolder implements AutoCloseable {
         this.settings = settings;
         this.folder = Files.createDirectories(settings.folder());
         this.log = folder.resolve(settings.group().toString());
-        this.lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        this.lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         boolean locked = false;
         try {
             locked = lock.tryLock() != null;
@@ -36,27 +46,92 @@ final class MemberFolder implements AutoCloseable {
         }
         if (!locked) {
             lock.close();
-            throw new IOException("another program runs as this member. Give each its own reknit.store."
+            throw new IOException("another process runs as this member. Give each its own reknit.store."
                     + settings.name() + ".member");
         }
     }
 
-    /** The id of the member, which is a new one if there is no log. */
+    /** Returns the id of the member, which is new if there is no log. */
     String id() throws IOException {
         Path mark = folder.resolve(MARK);
         if (!hasLog()) {
-            String id = settings.self() + Peer.SEPARATOR + UUID.randomUUID();
-            replace(mark, to -> to.write(id.getBytes(StandardCharsets.UTF_8)));
+            write(
+                    MARK,
+                    settings.self()
+                            + Peer.SEPARATOR
+                            + UUID.randomUUID()
+                            + (settings.isListener() ? Peer.LISTENER : ""));
         } else if (!Files.exists(mark)) {
-            throw new IOException("the file " + mark
-                    + " is missing. Put it back, or delete the folder, so that the member begins anew");
+            throw new IOException(
+                    "the file " + mark + " is missing. Restore it, or delete the folder to rejoin as a new member");
         }
         String id = Files.readString(mark);
         if (!Peer.name(id).equals(settings.self())) {
-            throw new IOException("the folder is that of member " + Peer.name(id)
-                    + ". Delete it: a new member gets all from the others");
+            throw new IOException("the folder belongs to member " + Peer.name(id)
+                    + ". Delete it: a new member receives all data from the others");
+        } else if (settings.isListener() && !id.endsWith(Peer.LISTENER)) {
+            throw new IOException("the folder belongs to a voting member. Remove that member from the cluster,"
+                    + " and give the listener an empty folder");
         }
         return id;
+    }
+
+    /** Deletes what a stopped server no longer needs: partly received snapshots, and all data of a listener. */
+    void clean() throws IOException {
+        Path mark = folder.resolve(MARK);
+        boolean ofListener = Files.exists(mark) && Files.readString(mark).endsWith(Peer.LISTENER);
+        FileUtils.deleteFully(ofListener ? log : log.resolve("tmp"));
+    }
+
+    /** Returns the {@linkplain Report#generation generation} of the cluster that the log belongs to. */
+    long generation() throws IOException {
+        Path file = folder.resolve(GENERATION);
+        if (!hasLog()) {
+            return Report.NO_GENERATION;
+        }
+        try {
+            return Files.exists(file) ? Long.parseLong(Files.readString(file).strip()) : 0;
+        } catch (NumberFormatException damaged) {
+            throw new IOException("the file " + file + " is damaged. Copy it from another member", damaged);
+        }
+    }
+
+    /** Records the generation of a log that is about to be created. */
+    void join(long generation) throws IOException {
+        Files.deleteIfExists(folder.resolve(FENCED));
+        write(GENERATION, Long.toString(generation));
+    }
+
+    /** Records that the cluster of this log has been replaced. */
+    void fence() throws IOException {
+        write(FENCED, "");
+    }
+
+    boolean isFenced() {
+        return hasLog() && Files.exists(folder.resolve(FENCED));
+    }
+
+    /** Tries whether the disk accepts the largest log entry. Returns the failure, or null if it does. */
+    @Nullable
+    String probe() {
+        try {
+            long free = folder.toFile().getUsableSpace();
+            if (free < PROBE_BYTES && folder.toFile().getTotalSpace() > 0) {
+                return "the disk is full: less than " + (PROBE_BYTES >> 20) + " MB are free";
+            }
+            Files.write(
+                    folder.resolve("probe.tmp"),
+                    new byte[PROBE_BYTES],
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+            return null;
+        } catch (IOException failure) {
+            return failure.toString();
+        }
+    }
+
+    private void write(String name, String text) throws IOException {
+        replace(folder.resolve(name), to -> to.write(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     boolean hasLog() {
@@ -81,6 +156,9 @@ final class MemberFolder implements AutoCloseable {
             content.write(to);
             to.flush();
             bytes.getFD().sync();
+        } catch (IOException | RuntimeException failure) {
+            Files.deleteIfExists(unfinished); // It may have taken the last free space.
+            throw failure;
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         syncName(file);

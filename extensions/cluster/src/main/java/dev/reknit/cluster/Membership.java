@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes who is a member and who leads. Any member asks; the leader decides. Without an operator it admits only who is in its list and never was a member, and who has name and
- * address of a member that is gone. So two programs with one name do not push each other out, and one that was removed stays out. Safe for use by several threads.
+ * Changes the membership and the leader. Any member asks; the leader decides. Without an operator it admits only
+ * listeners, configured voters that never were members, and voters with the name and address of an unreachable one. So
+ * two processes with one name do not displace each other, and a removed voter stays out. Thread-safe.
  */
 final class Membership {
     /** A new member gets all objects meanwhile. */
@@ -29,6 +31,7 @@ final class Membership {
     private final Reports reports;
     private final FormerStore former;
     private final Protocol protocol;
+    private final Listeners listeners;
 
     Membership(
             ClusterSettings settings,
@@ -37,7 +40,8 @@ final class Membership {
             Connections connections,
             Reports reports,
             FormerStore former,
-            Protocol protocol) {
+            Protocol protocol,
+            Listeners listeners) {
         this.settings = settings;
         this.node = node;
         this.state = state;
@@ -45,10 +49,12 @@ final class Membership {
         this.reports = reports;
         this.former = former;
         this.protocol = protocol;
+        this.listeners = listeners;
     }
 
     void answer(Reception reception) {
         reception.on(Question.ADMIT, from -> admit(Peer.read(from), from.readBoolean()));
+        reception.on(Question.LISTEN, from -> admitListener(Peer.read(from)));
         reception.on(Question.REMOVE, from -> takeOut(from.readUTF()));
         reception.on(Question.LEAD, from -> handOver(from.readUTF()));
     }
@@ -57,7 +63,11 @@ final class Membership {
 
     /** Asks a leader once to admit this member. */
     void apply(Peer leader) {
-        var unused = Connections.await(connections.ask(leader, Question.ADMIT, admission(node.self(), false), CHANGE));
+        Peer self = node.self();
+        var unused = Connections.await(
+                self.isListener()
+                        ? connections.ask(leader, Question.LISTEN, self::write, CHANGE)
+                        : connections.ask(leader, Question.ADMIT, admission(self, false), CHANGE));
     }
 
     void add(Peer peer) {
@@ -89,8 +99,8 @@ final class Membership {
             try {
                 Peer leader = node.leader();
                 if (leader == null) {
-                    throw Unanswered.notNow("member " + settings.self()
-                            + " knows no leader. Ask one that is admitted and reaches a majority");
+                    throw Unanswered.notNow(
+                            "member " + settings.self() + " has no leader. Use a member that reaches a majority");
                 }
                 var unused = Connections.await(connections.ask(leader, question, content, CHANGE));
                 return;
@@ -110,15 +120,17 @@ final class Membership {
         Report there = reports.of(peer.anyFolder());
         if (!there.answers()) {
             throw Unanswered.notNow(
-                    peer + " does not answer (" + there.problem() + "). Start it, with itself in its list of members");
+                    peer + " is unreachable (" + there.problem() + "). Start it, and check its address");
         } else if (!peer.equals(peer.anyFolder()) && !there.peer().id().equals(peer.id())) {
             throw nameTaken(peer);
+        } else if (there.generation() != Report.NO_GENERATION && there.generation() != node.generation()) {
+            throw Unanswered.refused("member " + peer + " is rejected: " + Admission.FORMER_MEMBER);
         }
         return new Peer(there.peer().id(), peer.address());
     }
 
     private Unanswered nameTaken(Peer by) {
-        return Unanswered.refused("another program runs as member " + by + ". Give each its own reknit.store."
+        return Unanswered.refused("another process runs as member " + by + ". Give each its own reknit.store."
                 + settings.name() + ".member");
     }
 
@@ -130,10 +142,14 @@ final class Membership {
         List<Peer> before = node.peers();
         if (before.contains(peer)) {
             return Wire.NOTHING;
+        } else if (peer.isListener()) {
+            throw Unanswered.refused(
+                    peer + " is a listener. To give it a vote, restart it with role = voter and itself in members");
         }
         Peer namesake = find(peer.name());
         if (namesake != null && namesake.id().equals(peer.id())) {
-            throw Unanswered.refused("it is a member as " + namesake + ". To move it, start it with an empty folder");
+            throw Unanswered.refused(
+                    "it is already a member as " + namesake + ". To move it, start it with an empty folder");
         } else if (namesake != null && reports.of(namesake).answers()) {
             throw nameTaken(namesake);
         }
@@ -143,7 +159,7 @@ final class Membership {
                         && !state.admitted().contains(peer.name());
         if (!expected && !byOperator) {
             throw Unanswered.refused("it is not one of the members " + before
-                    + ". Admit it, through one of them: reknit cluster PID add " + peer);
+                    + ". Add it through one of them: reknit cluster PID add " + peer);
         }
         protocol.checkSupportedBy(reports.of(peer));
         if (!state.hasCalls() && state.protocol() < Protocol.NEWEST) {
@@ -155,8 +171,33 @@ final class Membership {
         List<Peer> after = new ArrayList<>(before);
         after.remove(namesake);
         after.add(peer);
+        listeners.evictUnreachable();
         node.changeMembers(before, after);
         return Wire.NOTHING;
+    }
+
+    private synchronized byte[] admitListener(Peer applicant) throws IOException {
+        node.checkLeads();
+        if (!settings.isFormed(state) || state.protocol() < Protocol.REMOVAL) {
+            throw Unanswered.notNow(
+                    "listeners can join once all voting members have joined, with a Reknit that supports them");
+        }
+        Peer peer = checkAddress(applicant);
+        protocol.checkSupportedBy(reports.of(peer));
+        listeners.evictUnreachable();
+        Optional<Peer> namesake = Stream.concat(node.peers().stream(), node.listeners().stream())
+                .filter(each -> each.name().equals(peer.name()))
+                .findFirst();
+        if (namesake.isEmpty()) {
+            listeners.admit(peer);
+        } else if (!namesake.get().equals(peer)) {
+            throw nameTaken(namesake.get());
+        }
+        return Wire.NOTHING;
+    }
+
+    synchronized void evictListeners() throws IOException {
+        listeners.evictSilent();
     }
 
     private synchronized byte[] takeOut(String name) throws IOException {
@@ -169,10 +210,10 @@ final class Membership {
         after.remove(named(name));
         if (!reports.haveMajority(after)) {
             throw Unanswered.refused("without " + name + ", no majority of " + after
-                    + " would run. Start the others first, or remove those that are gone");
+                    + " would be running. Start the others first, or remove the unreachable ones");
         } else if (name.equals(settings.self())) {
             resign();
-            throw Unanswered.notNow("member " + name + " leads, and no other has taken over");
+            throw Unanswered.notNow("member " + name + " is the leader, and no other member has taken over");
         }
         node.changeMembers(before, after);
         return Wire.NOTHING;
@@ -182,10 +223,10 @@ final class Membership {
         node.checkLeads();
         Peer next = named(name);
         if (!reports.of(next).votes()) {
-            throw Unanswered.refused("member " + next + " does not answer. Start it, or name another");
+            throw Unanswered.refused("member " + next + " is not available. Start it, or choose another");
         } else if (!name.equals(settings.self())) {
             node.handOver(next);
-            throw Unanswered.notNow("member " + name + " does not lead yet");
+            throw Unanswered.notNow("member " + name + " is not the leader yet");
         }
         return Wire.NOTHING;
     }
@@ -217,7 +258,7 @@ final class Membership {
     private Peer named(String name) {
         Peer peer = find(name);
         if (peer == null) {
-            throw Unanswered.refused("there is no member " + name + "; allowed: "
+            throw Unanswered.refused("there is no voting member " + name + "; allowed: "
                     + node.peers().stream().map(Peer::name).sorted().collect(Collectors.joining(", ")));
         }
         return peer;

@@ -3,6 +3,7 @@ package dev.reknit.cluster;
 import dev.reknit.NoQuorumException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Condition;
 import dev.reknit.runtime.event.Notice;
 import dev.reknit.runtime.metrics.ClusterMeters;
 import dev.reknit.runtime.store.MemberStatus;
@@ -11,14 +12,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what happens to a member, as events and meters, and knows why it cannot answer. Safe for use by several threads. */
+/** Publishes a member's events and meters, and knows why it is out of service. Thread-safe. */
 final class Monitor {
     /** So many times the {@code leaderTimeout} pass without a majority before somebody is told. */
     private static final int OUTAGE = 3;
@@ -29,12 +32,14 @@ final class Monitor {
     private final Environment environment;
     private final ClusterMeters meters;
     private final AtomicReference<String> whyOut = new AtomicReference<>("");
-    private final AtomicReference<String> trouble = new AtomicReference<>("");
+    private final Map<Condition, String> troubles = new ConcurrentHashMap<>();
 
     /** What the members said last. */
     private volatile List<Report> reports = List.of();
 
     private volatile IntSupplier stopped = () -> 0;
+    private volatile BooleanSupplier healthy = () -> false;
+    private volatile BooleanSupplier ready = () -> false;
     private volatile boolean quorum;
     private long quorumNanos;
     private boolean outage;
@@ -47,13 +52,17 @@ final class Monitor {
         this.meters = ClusterMeters.of(environment.metrics(), store, this::read);
     }
 
-    /** Counts the objects that do not go on there. */
-    void watch(ReplicatedState state) {
+    /** Connects the gauges. */
+    void watch(ReplicatedState state, Health health) {
+        healthy = health::isHealthy;
+        ready = health::isReady;
         stopped = () -> state.problems().size();
     }
 
     private long read(ClusterMeters.Reading what) {
         return switch (what) {
+            case HEALTHY -> healthy.getAsBoolean() ? 1 : 0;
+            case READY -> ready.getAsBoolean() ? 1 : 0;
             case QUORUM -> quorum ? 1 : 0;
             case LEADER -> own(each -> each.role() == MemberStatus.Role.LEADER ? 1 : 0);
             case TERM -> own(MemberStatus::term);
@@ -74,7 +83,7 @@ final class Monitor {
                 .map(each -> new MemberStatus(
                         each.peer().name(),
                         each.peer().address(),
-                        each.role(),
+                        each.peer().isListener() ? MemberStatus.Role.LISTENER : each.role(),
                         each.term(),
                         each.place(),
                         each.answers() ? furthest - each.place() : -1,
@@ -115,7 +124,12 @@ final class Monitor {
         }
     }
 
+    boolean hasQuorum() {
+        return quorum;
+    }
+
     void close() {
+        environment.metrics().hide(store::equals);
         reports = List.of();
         quorum = false;
         stopped = () -> 0;
@@ -129,9 +143,11 @@ final class Monitor {
     /** What is known of why there is no majority, as the end of a message. */
     String advice() {
         String out = whyOut();
-        return (out.isEmpty() ? "See that the others run, and that this one reaches them" : "It has no vote: " + out)
+        return (out.isEmpty()
+                        ? "Check that the other members are running and reachable"
+                        : "It is out of service: " + out)
                 + unreachable()
-                        .map(each -> ". " + each.peer() + " does not answer: " + each.problem())
+                        .map(each -> ". " + each.peer() + " is unreachable: " + each.problem())
                         .collect(Collectors.joining());
     }
 
@@ -152,10 +168,37 @@ final class Monitor {
         troubled(code.with(why));
     }
 
-    /** Publishes a notice, unless it repeats the previous one. */
+    String cannotWrite(String failure) {
+        return "it cannot write to " + settings.folder() + " (" + failure
+                + "). Free disk space or repair the disk; it then rejoins by itself";
+    }
+
+    void storageFailed(String failure) {
+        whyOut.set(cannotWrite(failure));
+        troubled(ClusterCode.CLUSTER_STORAGE_FAILED.with(settings.folder(), failure));
+    }
+
+    void storageRecovered() {
+        whyOut.set("");
+        resolved(ClusterCode.CLUSTER_STORAGE_FAILED);
+        inform(ClusterCode.CLUSTER_STORAGE_RECOVERED, settings.folder());
+    }
+
+    /** Publishes a change that needs no operator. */
+    void inform(ClusterCode code, Object... values) {
+        environment.publish(
+                new ClusterEvent.Renewed(store, member, code.with(values).text()));
+    }
+
+    /** Ends a condition, so that its next occurrence is published again. */
+    void resolved(ClusterCode code) {
+        troubles.remove(code);
+    }
+
+    /** Publishes a notice, unless it repeats the previous one with its code. */
     void troubled(Notice notice) {
         String what = notice.text();
-        if (!what.equals(trouble.getAndSet(what))) {
+        if (!what.equals(troubles.put(notice.condition(), what))) {
             environment.publish(new ClusterEvent.Troubled(store, member, what));
         }
     }
@@ -193,19 +236,11 @@ final class Monitor {
 
     void mended(Member object, Peer from) {
         meters.repairs().increment();
-        environment.publish(new ClusterEvent.Renewed(
-                store,
-                member,
-                ClusterCode.CLUSTER_OBJECT_REPAIRED
-                        .with(Calls.text(object), from.name())
-                        .text()));
+        inform(ClusterCode.CLUSTER_OBJECT_REPAIRED, Calls.text(object), from.name());
     }
 
     void renewed(String why, Path aside) {
         meters.repairs().increment();
-        environment.publish(new ClusterEvent.Renewed(
-                store,
-                member,
-                ClusterCode.CLUSTER_MEMBER_REBUILT.with(why, aside).text()));
+        inform(ClusterCode.CLUSTER_MEMBER_REBUILT, why, aside);
     }
 }

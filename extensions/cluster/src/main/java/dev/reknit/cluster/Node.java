@@ -4,11 +4,15 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -21,12 +25,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** The server of Ratis that this member is. It may end and be started again, also as a new member, while the program keeps its objects. Safe for use by several threads. */
+/**
+ * This member's Ratis server. It can be restarted, also as a new member, while the application keeps its objects.
+ * Thread-safe.
+ */
 final class Node implements AutoCloseable {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong numbers = new AtomicLong();
@@ -36,6 +45,10 @@ final class Node implements AutoCloseable {
     private final ReplicatedState state;
     private final Reception reception;
     private final Monitor monitor;
+
+    /** A snapshot that fails waits for its timeout, and must not delay stopping the server. */
+    private final Object saving = new Object();
+
     private volatile Peer self;
     private volatile Machine machine;
     private volatile @Nullable RaftServer server;
@@ -43,6 +56,11 @@ final class Node implements AutoCloseable {
     /** What is wrong with its files; null if nothing is. */
     private volatile @Nullable String damage;
 
+    /** Why the server is stopped until its disk accepts writes; otherwise null. */
+    private volatile @Nullable String storageFailure;
+
+    private volatile long generation = Report.NO_GENERATION;
+    private volatile boolean fenced;
     private boolean closed;
 
     Node(ClusterSettings settings, MemberFolder folder, ReplicatedState state, Reception reception, Monitor monitor) {
@@ -52,20 +70,32 @@ final class Node implements AutoCloseable {
         this.state = state;
         this.reception = reception;
         this.monitor = monitor;
-        this.self = settings.peer(settings.self());
+        this.self = new Peer(settings.self(), settings.address());
         this.machine = new Machine(state, monitor, settings.snapshotEvery());
     }
 
     // ---- its life
 
-    /** Starts it, or starts it again. If its files cannot be read, it has {@link #damage}, and does not run. */
+    /** Starts or restarts the server. It stays stopped if it is fenced, or has damaged files or a storage failure. */
     synchronized void start() throws IOException {
+        tryStart();
+        if (damage != null) {
+            tryStart(); // A full disk looks like damage if space was freed before the probe.
+        }
+    }
+
+    private void tryStart() throws IOException {
         stop();
         if (closed) {
             return;
         }
         checkPort();
         self = new Peer(folder.id(), self.address());
+        generation = folder.generation();
+        fenced = folder.isFenced();
+        if (fenced) {
+            return;
+        }
         machine = new Machine(state, monitor, settings.snapshotEvery());
         state.clear();
         damage = null;
@@ -73,20 +103,32 @@ final class Node implements AutoCloseable {
         try {
             built.start();
             server = built;
+            storageFailure = null;
         } catch (IOException | RuntimeException failure) {
             built.close();
-            Throwable root = failure;
-            while (root.getCause() != null) {
-                root = root.getCause();
-            }
+            Throwable root = Unanswered.rootOf(failure);
             if (!folder.hasLog()
                     || root instanceof UnsupportedOperationException
                     || root instanceof AccessDeniedException
                     || root instanceof VirtualMachineError) {
                 throw new IOException(root.toString(), failure);
             }
-            damage = String.valueOf(root.getMessage());
+            storageFailure = folder.probe();
+            damage = storageFailure == null ? String.valueOf(root.getMessage()) : null;
         }
+    }
+
+    /** Stops the server because it cannot write, so that it neither leads nor counts towards a majority. */
+    synchronized void suspend(String failure) throws IOException {
+        storageFailure = failure;
+        stop();
+    }
+
+    /** Stops the server permanently, because its cluster has been replaced. */
+    synchronized void fence() throws IOException {
+        fenced = true;
+        stop();
+        folder.fence();
     }
 
     /** Ratis would end the whole program. */
@@ -98,7 +140,7 @@ final class Node implements AutoCloseable {
             throw new IOException(
                     "it cannot listen at " + settings.bind().getHostString() + ":"
                             + settings.bind().getPort() + " (" + taken.getMessage()
-                            + "). See that the port is free and the address is of this machine, or set reknit.store."
+                            + "). Check that the port is free and the address is local, or set reknit.store."
                             + settings.name() + ".bind",
                     taken);
         }
@@ -108,7 +150,7 @@ final class Node implements AutoCloseable {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> reception.serve(as, builder));
         if (settings.tls() != null) {
-            GrpcConfigKeys.TLS.setConf(parameters, settings.tls());
+            GrpcConfigKeys.TLS.setConf(parameters, settings.tls().config());
         }
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(as.id()))
@@ -131,12 +173,16 @@ final class Node implements AutoCloseable {
     }
 
     /** Takes part in the group: as its only member, or without a vote until it learns of the members. */
-    synchronized void enter(boolean alone) throws IOException {
+    synchronized void enter(boolean alone, long clusterGeneration) throws IOException {
         if (alone && division() != null) {
             Path unused = startAnew(); // It has begun a group before, and has crashed before its first entry.
         }
         if (division() == null) {
-            RaftGroup members = alone ? RaftGroup.valueOf(group, self.forRatis()) : RaftGroup.valueOf(group);
+            folder.join(clusterGeneration);
+            generation = clusterGeneration;
+            // Ratis takes a server's role from its initial group. As a follower, a listener would call an election.
+            RaftGroup members =
+                    alone || self.isListener() ? RaftGroup.valueOf(group, self.forRatis()) : RaftGroup.valueOf(group);
             var unused = check(
                     server().groupManagement(GroupManagementRequest.newAdd(client, id(), number(), members, false)));
         }
@@ -148,13 +194,17 @@ final class Node implements AutoCloseable {
         if (running != null) {
             running.close();
         }
+        if (!closed) {
+            folder.clean();
+        }
     }
 
     @Override
     public synchronized void close() throws IOException {
-        closed = true;
         try (folder) {
             stop();
+        } finally {
+            closed = true;
         }
     }
 
@@ -173,7 +223,27 @@ final class Node implements AutoCloseable {
         return damage;
     }
 
-    /** Whether it has ended by itself: it could not write, for instance, or has learned that it was taken out. */
+    /** Returns why the log cannot be written, or null. */
+    @Nullable
+    String storageFailure() {
+        return server == null ? storageFailure : machine.logFailure();
+    }
+
+    /** See {@link MemberFolder#probe}. */
+    @Nullable
+    String probeDisk() {
+        return folder.probe();
+    }
+
+    long generation() {
+        return generation;
+    }
+
+    boolean isFenced() {
+        return fenced;
+    }
+
+    /** Whether the server has stopped, for instance after a failure or its removal from the cluster. */
     boolean hasEnded() {
         RaftServer.Division any = division();
         return server == null
@@ -200,10 +270,51 @@ final class Node implements AutoCloseable {
     /** The same; null unless the others have admitted it, and it runs. */
     RaftServer.@Nullable Division member() {
         RaftServer.Division member = division();
-        return member != null && member.getInfo().getLifeCycleState().isRunning() ? member : null;
+        return member != null
+                        && member.getInfo().getLifeCycleState().isRunning()
+                        && (!self.isListener() || isAdmittedListener(member.getRaftConf()))
+                ? member
+                : null;
     }
 
-    /** The members, as far as it knows. */
+    private boolean isAdmittedListener(RaftConfiguration members) {
+        return members.getLogEntryIndex() >= 0
+                && members.getPeer(RaftPeerId.valueOf(self.id()), RaftPeerRole.LISTENER) != null;
+    }
+
+    /** Returns the non-voting members, as far as this one knows. */
+    List<Peer> listeners() {
+        RaftServer.Division any = division();
+        return any == null
+                ? List.of()
+                : any.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER).stream()
+                        .map(Peer::of)
+                        .toList();
+    }
+
+    /** Returns the time since the last reply of each member that this one replicates to. Empty unless it leads. */
+    Map<Peer, Duration> silences() {
+        Map<Peer, Duration> all = new HashMap<>();
+        RaftServer.Division member = member();
+        if (member != null) {
+            member.getInfo()
+                    .getRoleInfoProto()
+                    .getLeaderInfo()
+                    .getFollowerInfoList()
+                    .forEach(each -> all.put(
+                            Peer.of(ProtoUtils.toRaftPeer(each.getId())),
+                            Duration.ofMillis(each.getLastRpcElapsedTimeMs())));
+        }
+        return all;
+    }
+
+    /** Returns the index of the last entry that this member knows to be committed. */
+    long committed() {
+        RaftServer.Division member = member();
+        return member == null ? -1 : member.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** Returns the voting members, as far as this one knows. */
     List<Peer> peers() {
         RaftServer.Division any = division();
         return any == null
@@ -229,7 +340,7 @@ final class Node implements AutoCloseable {
     /** Throws {@link Unanswered} unless it leads. */
     void checkLeads() {
         if (!leads()) {
-            throw Unanswered.notNow("member " + self.name() + " does not lead");
+            throw Unanswered.notNow("member " + self.name() + " is not the leader");
         }
     }
 
@@ -264,12 +375,28 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Changes the members, unless somebody else was faster. Returns when new ones have caught up. */
+    /** Replaces the voting members, unless they have changed meanwhile. Returns when new ones have caught up. */
     void changeMembers(List<Peer> before, List<Peer> after) throws IOException {
+        List<Peer> listeners = listeners();
+        reconfigure(before, after, listeners, listeners);
+    }
+
+    /** Like {@link #changeMembers}, for the non-voting members. */
+    void changeListeners(List<Peer> before, List<Peer> after) throws IOException {
+        List<Peer> voters = peers();
+        reconfigure(voters, voters, before, after);
+    }
+
+    private void reconfigure(List<Peer> before, List<Peer> after, List<Peer> listenersBefore, List<Peer> listenersAfter)
+            throws IOException {
         SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(before.stream().map(Peer::forRatis).toList())
                 .setServersInNewConf(after.stream().map(Peer::forRatis).toList())
+                .setListenersInCurrentConf(
+                        listenersBefore.stream().map(Peer::forRatis).toList())
+                .setListenersInNewConf(
+                        listenersAfter.stream().map(Peer::forRatis).toList())
                 .build();
         var unused =
                 check(server().setConfiguration(new SetConfigurationRequest(client, id(), group, number(), change)));
@@ -286,22 +413,25 @@ final class Node implements AutoCloseable {
     }
 
     /** Writes a snapshot, unless the last one has all entries. */
-    synchronized void save() throws IOException {
-        var unused = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
-                client, id(), group, number(), settings.patience().toMillis())));
+    void save() throws IOException {
+        synchronized (saving) {
+            var unused = check(server().snapshotManagement(SnapshotManagementRequest.newCreate(
+                    client, id(), group, number(), settings.patience().toMillis())));
+        }
     }
 
-    /** A member is back. The connection that asks for its vote may wait minutes before it tries again; a leader sees to that itself. */
+    /** Replaces Ratis's connection to a member. Blocks for a few seconds if the old one has open streams. */
     void reconnect(Peer back) {
         RaftServer running = server;
-        if (running != null && !leads()) {
-            running.getServerRpc().handleException(RaftPeerId.valueOf(back.id()), new IOException("it was away"), true);
+        if (running != null) {
+            running.getServerRpc()
+                    .handleException(RaftPeerId.valueOf(back.id()), new IOException("reconnecting"), true);
         }
     }
 
     private static RaftClientReply check(RaftClientReply reply) {
         if (!reply.isSuccess()) {
-            throw Unanswered.of(new IOException("it was not done", reply.getException()));
+            throw Unanswered.of(new IOException("the Raft server rejected the request", reply.getException()));
         }
         return reply;
     }
@@ -309,7 +439,7 @@ final class Node implements AutoCloseable {
     private RaftServer server() {
         RaftServer running = server;
         if (running == null) {
-            throw Unanswered.notNow("member " + self.name() + " does not run");
+            throw Unanswered.notNow("member " + self.name() + " is not running");
         }
         return running;
     }

@@ -3,16 +3,20 @@ package dev.reknit.cluster;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * A member, with the folder that it has.
+ * A member's identity and address.
  *
- * @param id its name, a tilde, and what was drawn for its folder; the name alone for whoever is at the address
+ * @param id the name, a tilde and a random id of its folder; the name alone matches any folder
  * @param address {@code HOST:PORT}
  */
 record Peer(String id, String address) {
     static final String SEPARATOR = "~";
+
+    /** Ends the id of a non-voting member, so that no id ever changes its role. */
+    static final String LISTENER = SEPARATOR + "listener";
 
     static Peer of(RaftPeer peer) {
         return new Peer(peer.getId().toString(), peer.getAddress());
@@ -36,8 +40,20 @@ record Peer(String id, String address) {
         return new Peer(name(), address);
     }
 
+    boolean isListener() {
+        return id.endsWith(LISTENER);
+    }
+
+    String host() {
+        return address.substring(0, address.lastIndexOf(':'));
+    }
+
     RaftPeer forRatis() {
-        return RaftPeer.newBuilder().setId(id).setAddress(address).build();
+        return RaftPeer.newBuilder()
+                .setId(id)
+                .setAddress(address)
+                .setStartupRole(isListener() ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER)
+                .build();
     }
 
     void write(DataOutput to) throws IOException {

@@ -17,6 +17,8 @@ enum Question {
     APPEND,
     /** The leader is to admit a member. */
     ADMIT,
+    /** Asks the leader to admit a non-voting member. */
+    LISTEN,
     /** The leader is to take one out. */
     REMOVE,
     /** The leader is to let another one lead. */

@@ -113,7 +113,7 @@ final class QuorumReads {
             if (isMajority(ends::containsKey)) {
                 answer.complete(Collections.max(ends.values()));
             } else if (outdated || !isMajority(each -> !failed.contains(each))) {
-                answer.completeExceptionally(Unanswered.notNow("no majority has answered"));
+                answer.completeExceptionally(Unanswered.notNow("no majority responded"));
             }
         }
 

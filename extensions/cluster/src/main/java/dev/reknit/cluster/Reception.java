@@ -55,7 +55,7 @@ final class Reception {
                 String meant = from.readUTF();
                 if (!meantStore.equals(store) || !(meant.equals(self.id()) || meant.equals(self.name()))) {
                     throw Unanswered.notNow(Peer.name(sender) + " has reached member " + self.id() + " of store "
-                            + store + " in place of " + meant + " of store " + meantStore);
+                            + store + " instead of " + meant + " of store " + meantStore);
                 }
                 return Objects.requireNonNull(answers.get(question)).read(from);
             });

@@ -18,6 +18,10 @@ import java.util.List;
  * @param peers the members, as far as it knows; none if it is new
  * @param batched as {@link ReplicatedState#batched}; negative if it has not said, as versions do that know no batches
  * @param protocol the newest {@link Protocol} version that it supports
+ * @param generation distinguishes a cluster that was recovered from its predecessors: the time at which it was founded
+ *     from existing data, otherwise 0. {@link #NO_GENERATION} for a member without a log
+ * @param stopped whether its server is stopped, so that empty {@code peers} do not mean that it is new
+ * @param listeners the non-voting members, as far as it knows
  */
 record Report(
         Peer peer,
@@ -30,18 +34,35 @@ record Report(
         String problem,
         List<Peer> peers,
         long batched,
-        int protocol) {
+        int protocol,
+        long generation,
+        boolean stopped,
+        List<Peer> listeners) {
+    static final long NO_GENERATION = -1;
+
     private static final int MOST_TEXT = 2_000;
 
     static Report unreachable(Peer peer, String why) {
-        return new Report(peer, Role.UNREACHABLE, -1, -1, -1, false, "", why, List.of(), -1, Protocol.INITIAL);
+        return new Report(
+                peer,
+                Role.UNREACHABLE,
+                -1,
+                -1,
+                -1,
+                false,
+                "",
+                why,
+                List.of(),
+                -1,
+                Protocol.INITIAL,
+                NO_GENERATION,
+                false,
+                List.of());
     }
 
     static Report read(DataInputStream from) throws IOException {
-        List<Peer> peers = new ArrayList<>();
-        for (int left = from.readInt(); left > 0; left--) {
-            peers.add(Peer.read(from));
-        }
+        List<Peer> peers = readPeers(from);
+        long unannounced = peers.isEmpty() ? NO_GENERATION : 0;
         return new Report(
                 Peer.read(from),
                 Role.valueOf(from.readUTF()),
@@ -53,14 +74,22 @@ record Report(
                 from.readUTF(),
                 peers,
                 from.available() > 0 ? from.readLong() : -1,
-                from.available() > 0 ? from.readInt() : Protocol.INITIAL);
+                from.available() > 0 ? from.readInt() : Protocol.INITIAL,
+                from.available() > 0 ? from.readLong() : unannounced,
+                from.available() > 0 && from.readBoolean(),
+                from.available() > 0 ? readPeers(from) : List.of());
+    }
+
+    private static List<Peer> readPeers(DataInputStream from) throws IOException {
+        List<Peer> peers = new ArrayList<>();
+        for (int left = from.readInt(); left > 0; left--) {
+            peers.add(Peer.read(from));
+        }
+        return peers;
     }
 
     void write(DataOutput to) throws IOException {
-        to.writeInt(peers.size());
-        for (Peer each : peers) {
-            each.write(to);
-        }
+        writePeers(peers, to);
         peer.write(to);
         to.writeUTF(role.name());
         to.writeLong(term);
@@ -71,6 +100,16 @@ record Report(
         to.writeUTF(problem.substring(0, Math.min(problem.length(), MOST_TEXT)));
         to.writeLong(batched);
         to.writeInt(protocol);
+        to.writeLong(generation);
+        to.writeBoolean(stopped);
+        writePeers(listeners, to);
+    }
+
+    private static void writePeers(List<Peer> peers, DataOutput to) throws IOException {
+        to.writeInt(peers.size());
+        for (Peer each : peers) {
+            each.write(to);
+        }
     }
 
     /** As {@link ReplicatedState#place}. */
@@ -86,12 +125,17 @@ record Report(
         return role != Role.UNREACHABLE;
     }
 
-    boolean votes() {
+    boolean isInService() {
         return answers() && role != Role.WAITING;
+    }
+
+    boolean votes() {
+        return isInService() && role != Role.LISTENER;
     }
 
     /** Whether it takes another one for a member. */
     boolean knows(Peer other) {
-        return peers.stream().anyMatch(each -> each.id().equals(other.id()));
+        return (other.isListener() ? listeners : peers)
+                .stream().anyMatch(each -> each.id().equals(other.id()));
     }
 }

@@ -3,6 +3,7 @@ package dev.reknit.cluster;
 import dev.reknit.runtime.store.MemberStatus.Role;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +18,7 @@ final class Reports {
     private final Node node;
     private final ReplicatedState state;
     private final Connections connections;
-    private final Monitor monitor;
+    private final Health health;
     private final boolean inherits;
 
     /** Whether all have said that they know batches, when all were asked last. */
@@ -28,13 +29,13 @@ final class Reports {
             Node node,
             ReplicatedState state,
             Connections connections,
-            Monitor monitor,
+            Health health,
             boolean inherits) {
         this.settings = settings;
         this.node = node;
         this.state = state;
         this.connections = connections;
-        this.monitor = monitor;
+        this.health = health;
         this.inherits = inherits;
     }
 
@@ -49,12 +50,15 @@ final class Reports {
                 members == null ? -1 : members.getLogEntryIndex(),
                 inherits,
                 settings.members().toString(),
-                state.problems().stream().findFirst().orElse(node.member() == null ? monitor.whyOut() : ""),
+                health.fault(),
                 members == null
                         ? List.of()
                         : members.getAllPeers().stream().map(Peer::of).toList(),
                 state.batched(),
-                Protocol.NEWEST);
+                Protocol.NEWEST,
+                node.generation(),
+                node.hasEnded(),
+                node.listeners());
     }
 
     private Role role() {
@@ -62,11 +66,13 @@ final class Reports {
             return Role.WAITING;
         } else if (node.leads()) {
             return Role.LEADER;
+        } else if (settings.isListener()) {
+            return Role.LISTENER;
         }
         return node.leader() == null ? Role.CANDIDATE : Role.FOLLOWER;
     }
 
-    /** Of this member, the others, and those that are configured and were never admitted; sorted by name. */
+    /** Asks this member, the voters, and configured members that were never admitted. Sorted by name. */
     List<Report> all() {
         Map<String, Peer> byName = new TreeMap<>();
         for (String each : settings.members().keySet()) {
@@ -76,9 +82,31 @@ final class Reports {
         }
         node.peers().forEach(each -> byName.put(each.name(), each.anyFolder()));
         byName.put(settings.self(), node.self());
-        List<Report> all = of(byName.values());
+        List<Report> all = withoutFormerMembers(of(byName.values()));
         updated = node.member() != null && all.stream().allMatch(Report::knowsBatches);
         return all;
+    }
+
+    /** Members of a cluster that has been replaced count as unreachable. */
+    private List<Report> withoutFormerMembers(List<Report> all) {
+        long newest = all.stream().mapToLong(Report::generation).max().orElse(Report.NO_GENERATION);
+        return all.stream()
+                .map(each -> each.generation() == newest
+                                || each.generation() == Report.NO_GENERATION
+                                || each.peer().equals(node.self())
+                        ? each
+                        : Report.unreachable(each.peer(), Admission.FORMER_MEMBER))
+                .toList();
+    }
+
+    /** Adds the reports of the other non-voting members to those of {@link #all}. Sorted by name. */
+    List<Report> withListeners(List<Report> all) {
+        List<Peer> others = node.listeners().stream()
+                .filter(each -> !each.equals(node.self()))
+                .toList();
+        return Stream.concat(all.stream(), of(others).stream())
+                .sorted(Comparator.comparing(each -> each.peer().name()))
+                .toList();
     }
 
     /** Whether a {@link Command.Batch} stops no member that would go on without it. Once the log has one, none is asked any more. */
@@ -133,7 +161,7 @@ final class Reports {
                             peer,
                             none.why()
                                     + (none.isCutOff()
-                                            ? "; if it runs, see that both have the same secret, or trust each other's certificate"
+                                            ? "; if it is running, check that both use the same secret or trust each other's certificate"
                                             : ""));
                 });
     }

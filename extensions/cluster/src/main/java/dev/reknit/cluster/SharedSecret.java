@@ -1,127 +1,141 @@
 package dev.reknit.cluster;
 
-import java.io.ByteArrayInputStream;
+import dev.reknit.runtime.store.StoreSettings;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.PublicKey;
-import java.security.Signature;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
-import java.util.Arrays;
+import java.time.ZonedDateTime;
 import java.util.HexFormat;
+import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+import org.wildfly.security.x500.cert.X509CertificateBuilder;
 
 /**
- * TLS between those who know one secret; the JDK has no pre-shared keys. Each process draws a key pair, and signs a certificate itself whose subject is the HMAC of the public key under the
- * secret. Only who knows the secret can make that, and TLS proves that the other end has the private key. The secret is never sent.
+ * TLS credentials derived from a shared secret, since the JDK has no pre-shared keys. Each process generates a key pair
+ * and a self-signed certificate whose subject is the HMAC of the public key under the secret. Only a holder of the
+ * secret can compute that subject, and TLS proves possession of the private key. The secret is never sent.
  */
-final class SharedSecret extends X509ExtendedTrustManager {
+final class SharedSecret extends X509ExtendedTrustManager implements Tls.Credentials {
+    static final String SECRET = "secret";
+
+    /** Accepted from other members, but never presented. */
+    static final String SECONDARY = "secondarySecret";
+
     private static final String HMAC = "HmacSHA256";
 
-    // Tags of DER, and the identifier of ECDSA with SHA-256.
-    private static final int INTEGER = 0x02;
-    private static final int BITS = 0x03;
-    private static final int TIME = 0x18;
-    private static final int SEQUENCE = 0x30;
-    private static final String ALGORITHM = "300a06082a8648ce3d040302";
+    /** Anyone who connects receives a certificate, and can test guesses against it offline. */
+    private static final int MIN_LENGTH = 32;
 
-    private final SecretKeySpec secret;
+    private final StoreSettings settings;
+    private volatile List<String> accepted = List.of();
+    private Tls.@Nullable Identity identity;
 
-    SharedSecret(String secret) {
-        this.secret = new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), HMAC);
+    SharedSecret(StoreSettings settings) {
+        this.settings = settings;
     }
 
-    /** A new key with its certificate. */
-    KeyManager keys() {
+    @Override
+    public X509ExtendedTrustManager trust() {
+        return this;
+    }
+
+    @Override
+    public Tls.Identity load() {
+        String primary = checked(SECRET, read(SECRET));
+        String secondary = settings.text(SECONDARY, "").isEmpty() ? "" : read(SECONDARY);
+        List<String> current = secondary.isEmpty() ? List.of(primary) : List.of(primary, checked(SECONDARY, secondary));
+        if (identity == null || !current.equals(accepted)) {
+            identity = generate(primary);
+            accepted = current;
+        }
+        return identity;
+    }
+
+    private String read(String property) {
+        String source = settings.text(property, "");
+        if (source.startsWith("env:") || source.startsWith("variable:")) {
+            return System.getenv()
+                    .getOrDefault(source.substring(source.indexOf(':') + 1), "")
+                    .strip();
+        }
+        Path file = settings.fileReference(property);
+        if (file == null) { // The value may be the secret itself, so the message omits it.
+            throw new IllegalArgumentException("reknit.store." + settings.name() + "." + property
+                    + " must refer to the secret; allowed: file:<path>, env:<environment variable>");
+        }
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        } catch (IOException unreadable) {
+            throw settings.refused(property, "the file cannot be read: " + unreadable);
+        }
+    }
+
+    private String checked(String property, String secret) {
+        if (secret.length() < MIN_LENGTH) {
+            throw settings.refused(
+                    property,
+                    "it has " + secret.length() + " characters; allowed: " + MIN_LENGTH
+                            + " or more. Generate one with: openssl rand -hex 32");
+        }
+        return secret;
+    }
+
+    private static Tls.Identity generate(String secret) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
-            KeyStore inMemory = KeyStore.getInstance("JKS");
-            inMemory.load(null, null);
-            inMemory.setKeyEntry("member", pair.getPrivate(), new char[0], new Certificate[] {certificate(pair)});
-            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(inMemory, new char[0]);
-            return factory.getKeyManagers()[0];
-        } catch (GeneralSecurityException | IOException missing) {
+            X500Principal name = subject(secret, pair.getPublic());
+            X509Certificate certificate = new X509CertificateBuilder()
+                    .setSubjectDn(name)
+                    .setIssuerDn(name)
+                    .setNotValidBefore(ZonedDateTime.parse("2000-01-01T00:00:00Z"))
+                    .setNotValidAfter(ZonedDateTime.parse("9999-12-31T23:59:59Z"))
+                    .setPublicKey(pair.getPublic())
+                    .setSigningKey(pair.getPrivate())
+                    .setSignatureAlgorithmName("SHA256withECDSA")
+                    .build();
+            return new Tls.Identity(pair.getPrivate(), List.of(certificate));
+        } catch (GeneralSecurityException unsupported) {
             throw new IllegalStateException(
-                    "This JVM cannot make a key for TLS: " + missing + ". Use certificates in place of the secret",
-                    missing);
+                    "This JVM cannot generate a TLS key: " + unsupported + ". Use certificates instead of a secret",
+                    unsupported);
         }
     }
 
-    /** One of version 1 (RFC 5280, 4.1); the JDK reads certificates, but makes none. */
-    private Certificate certificate(KeyPair pair) throws GeneralSecurityException {
-        byte[] algorithm = HexFormat.of().parseHex(ALGORITHM);
-        byte[] name = subject(pair.getPublic());
-        byte[] validity = der(SEQUENCE, time("20000101000000Z"), time("99991231235959Z"));
-        byte[] content = der(
-                SEQUENCE,
-                der(INTEGER, new byte[] {1}),
-                algorithm,
-                name,
-                validity,
-                name,
-                pair.getPublic().getEncoded());
-        Signature signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(pair.getPrivate());
-        signature.update(content);
-        byte[] signed = der(SEQUENCE, content, algorithm, der(BITS, new byte[1], signature.sign()));
-        return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(signed));
-    }
-
-    private byte[] subject(PublicKey key) throws GeneralSecurityException {
-        Mac mac = Mac.getInstance(HMAC);
-        mac.init(secret);
-        return new X500Principal("CN=" + HexFormat.of().formatHex(mac.doFinal(key.getEncoded()))).getEncoded();
-    }
-
-    private static byte[] time(String text) {
-        return der(TIME, text.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    private static byte[] der(int tag, byte[]... parts) {
-        int length = Arrays.stream(parts).mapToInt(each -> each.length).sum();
-        return Wire.bytes(to -> {
-            to.writeByte(tag);
-            if (length > 0xff) {
-                to.writeByte(0x82);
-                to.writeByte(length >> Byte.SIZE);
-            } else if (length > 0x7f) {
-                to.writeByte(0x81);
-            }
-            to.writeByte(length);
-            for (byte[] each : parts) {
-                to.write(each);
-            }
-        });
+    private static X500Principal subject(String secret, PublicKey key) throws CertificateException {
+        try {
+            Mac mac = Mac.getInstance(HMAC);
+            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), HMAC));
+            return new X500Principal("CN=" + HexFormat.of().formatHex(mac.doFinal(key.getEncoded())));
+        } catch (GeneralSecurityException unsupported) {
+            throw new CertificateException(unsupported);
+        }
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
-        byte[] expected;
-        try {
-            expected = subject(chain[0].getPublicKey());
-        } catch (GeneralSecurityException missing) {
-            throw new CertificateException(missing);
+        byte[] presented = chain[0].getSubjectX500Principal().getEncoded();
+        for (String each : accepted) {
+            if (MessageDigest.isEqual(subject(each, chain[0].getPublicKey()).getEncoded(), presented)) {
+                return;
+            }
         }
-        if (!MessageDigest.isEqual(expected, chain[0].getSubjectX500Principal().getEncoded())) {
-            throw new CertificateException("the other end has another secret");
-        }
+        throw new CertificateException("the peer uses a different secret");
     }
 
     @Override

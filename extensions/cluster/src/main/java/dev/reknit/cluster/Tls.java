@@ -1,90 +1,110 @@
 package dev.reknit.cluster;
 
 import dev.reknit.runtime.store.StoreSettings;
-import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.security.TlsConf;
+import org.apache.ratis.thirdparty.io.grpc.util.AdvancedTlsX509KeyManager;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
-/** Reads how members prove to each other that they are members: by a shared secret, or by certificates. Either way they talk by TLS, and both ends are checked. */
+/**
+ * Mutual TLS between members, from a shared secret or from PEM files. Reloaded credentials apply to new connections;
+ * established ones continue.
+ */
 final class Tls {
-    private static final String SECRET = "secret";
-    private static final String CERTIFICATE = "certificate";
-    private static final String PRIVATE_KEY = "privateKey";
-    private static final String TRUST = "trust";
-    static final Set<String> WORDS = Set.of(SECRET, CERTIFICATE, PRIVATE_KEY, TRUST);
+    static final Set<String> WORDS = Set.of(
+            SharedSecret.SECRET, SharedSecret.SECONDARY, PemFiles.CERTIFICATE, PemFiles.PRIVATE_KEY, PemFiles.TRUST);
 
-    /** Whoever connects gets something to try guesses on. */
-    private static final int SHORTEST_SECRET = 32;
+    private static final Duration LONGEST_WARNING = Duration.ofDays(14);
 
-    private Tls() {}
+    private final Credentials credentials;
+    private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+    private final GrpcTlsConfig config;
+    private Identity identity;
 
-    /** Null if nothing is configured. */
-    static @Nullable GrpcTlsConfig of(StoreSettings settings) {
-        boolean bySecret = !settings.text(SECRET, "").isEmpty();
-        boolean byCertificates = Stream.of(CERTIFICATE, PRIVATE_KEY, TRUST)
-                .anyMatch(each -> !settings.text(each, "").isEmpty());
-        GrpcTlsConfig.Builder tls =
-                GrpcTlsConfig.newBuilder().setMutualTls(true).setSslProvider(SslProvider.JDK);
+    /** A private key with its certificate chain, leaf first. */
+    record Identity(PrivateKey key, List<X509Certificate> chain) {}
+
+    /** A source of credentials. One thread at a time loads it. */
+    interface Credentials {
+        /**
+         * Reads the source and updates {@link #trust}.
+         *
+         * @throws IllegalArgumentException if the source is invalid; nothing has changed then
+         */
+        Identity load();
+
+        X509ExtendedTrustManager trust();
+    }
+
+    private Tls(Credentials credentials, GrpcTlsConfig.Builder builder) {
+        this.credentials = credentials;
+        identity = present(credentials.load());
+        config = builder.setMutualTls(true)
+                .setSslProvider(SslProvider.JDK)
+                .setKeyManager(keys)
+                .setTrustManager(credentials.trust())
+                .build();
+    }
+
+    /** Returns null if no credentials are configured. */
+    static @Nullable Tls of(StoreSettings settings) {
+        boolean bySecret = isAnySet(settings, SharedSecret.SECRET, SharedSecret.SECONDARY);
+        boolean byCertificates = isAnySet(settings, PemFiles.CERTIFICATE, PemFiles.PRIVATE_KEY, PemFiles.TRUST);
         if (bySecret && byCertificates) {
             throw new IllegalArgumentException(
                     "Store " + settings.name() + " has a secret and certificates; allowed: one of the two");
         } else if (bySecret) {
-            SharedSecret secret = new SharedSecret(secret(settings));
-            return tls.setKeyManager(secret.keys())
-                    .setTrustManager(secret)
-                    .setProtocols("TLSv1.3")
-                    .build();
-        } else if (byCertificates) {
-            return tls.setKeyCertificates(new TlsConf.CertificatesConf(file(settings, CERTIFICATE)))
-                    .setPrivateKey(new TlsConf.PrivateKeyConf(file(settings, PRIVATE_KEY)))
-                    .setTrustCertificates(new TlsConf.CertificatesConf(file(settings, TRUST)))
-                    .build();
+            return new Tls(
+                    new SharedSecret(settings), GrpcTlsConfig.newBuilder().setProtocols("TLSv1.3"));
         }
-        return null;
+        return byCertificates ? new Tls(new PemFiles(settings), GrpcTlsConfig.newBuilder()) : null;
     }
 
-    private static File file(StoreSettings settings, String word) {
-        File file = settings.path(word, "").toFile();
-        if (!file.isFile() || !file.canRead()) {
-            throw settings.refused(
-                    word,
-                    "reknit.store." + settings.name() + "." + word
-                            + " names no file that can be read; allowed: a PEM file for each of certificate, privateKey and trust");
-        }
-        return file;
+    private static boolean isAnySet(StoreSettings settings, String... properties) {
+        return Stream.of(properties).anyMatch(each -> !settings.text(each, "").isEmpty());
     }
 
-    private static String secret(StoreSettings settings) {
-        String place = settings.text(SECRET, "");
-        String name = place.substring(place.indexOf(':') + 1);
-        Path file = settings.fileReference(SECRET);
-        String secret;
-        if (place.startsWith("variable:")) {
-            secret = System.getenv().getOrDefault(name, "").strip();
-        } else if (file != null) {
-            try {
-                secret = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-            } catch (IOException unreadable) {
-                throw settings.refused(SECRET, "the file cannot be read: " + unreadable);
+    GrpcTlsConfig config() {
+        return config;
+    }
+
+    /** Reads the credentials again, and keeps the previous ones if the new ones are invalid. For one thread. */
+    void reload(Monitor monitor, Instant now) {
+        try {
+            Identity loaded = credentials.load();
+            monitor.resolved(ClusterCode.CLUSTER_CREDENTIALS_INVALID);
+            if (!loaded.equals(identity)) {
+                identity = present(loaded);
+                monitor.inform(ClusterCode.CLUSTER_CREDENTIALS_RELOADED);
             }
-        } else { // The message must not have the value.
-            throw new IllegalArgumentException("reknit.store." + settings.name()
-                    + ".secret says where the secret is; allowed: file:<path>, variable:<environment variable>");
+        } catch (IllegalArgumentException invalid) {
+            monitor.troubled(ClusterCode.CLUSTER_CREDENTIALS_INVALID.with(invalid.getMessage()));
         }
-        if (secret.length() < SHORTEST_SECRET) {
-            throw settings.refused(
-                    SECRET,
-                    "it has " + secret.length() + " characters; allowed: " + SHORTEST_SECRET
-                            + " or more, such as those of: openssl rand -hex 32");
-        }
-        return secret;
+        identity.chain().stream()
+                .filter(each -> expiresSoon(each, now))
+                .findFirst()
+                .ifPresent(each -> monitor.troubled(ClusterCode.CLUSTER_CERTIFICATE_EXPIRING.with(
+                        each.getSubjectX500Principal(), each.getNotAfter().toInstant())));
+    }
+
+    private Identity present(Identity next) {
+        keys.updateIdentityCredentials(next.chain().toArray(X509Certificate[]::new), next.key());
+        return next;
+    }
+
+    /** Automatic renewal is overdue in the last fifth of a certificate's lifetime. */
+    private static boolean expiresSoon(X509Certificate certificate, Instant now) {
+        Instant end = certificate.getNotAfter().toInstant();
+        Duration fifth =
+                Duration.between(certificate.getNotBefore().toInstant(), end).dividedBy(5);
+        return now.isAfter(end.minus(fifth)) && now.isAfter(end.minus(LONGEST_WARNING));
     }
 }

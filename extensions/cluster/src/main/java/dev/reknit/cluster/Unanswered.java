@@ -28,12 +28,11 @@ final class Unanswered extends RuntimeException {
 
     /** What a failure amounts to. Unless it is certain that nothing was done, it may have been. */
     static Unanswered of(Throwable failure) {
-        Throwable root = failure;
+        Throwable root = rootOf(failure);
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof Unanswered known) {
                 return known;
             }
-            root = each;
         }
         if (root instanceof ConnectException || root instanceof UnknownHostException) {
             return notNow(String.valueOf(root.getMessage()).replaceFirst("^finishConnect[^:]*: ", ""));
@@ -42,8 +41,16 @@ final class Unanswered extends RuntimeException {
         String why = status.getCause() == null ? String.valueOf(status.getDescription()) : root.toString();
         return new Unanswered(
                 status.getCode(),
-                status.getCode() == Status.Code.DEADLINE_EXCEEDED ? "no answer in time" : why,
+                status.getCode() == Status.Code.DEADLINE_EXCEEDED ? "the request timed out" : why,
                 failure);
+    }
+
+    static Throwable rootOf(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return root;
     }
 
     boolean isFinal() {

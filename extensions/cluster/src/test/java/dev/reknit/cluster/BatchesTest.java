@@ -119,10 +119,13 @@ class BatchesTest {
 
     @Test
     void memberOfAnOlderVersion_isToldByItsShorterReport() {
-        Report today = new Report(LEADER, Role.LEADER, 1, 10, 0, false, "", "", List.of(NEXT), 5, Protocol.NEWEST);
+        Report today = new Report(
+                LEADER, Role.LEADER, 1, 10, 0, false, "", "", List.of(NEXT), 5, Protocol.NEWEST, 0, false, List.of());
         byte[] bytes = Wire.bytes(today::write);
-        Report older = Wire.read(Arrays.copyOf(bytes, bytes.length - Integer.BYTES - Long.BYTES), Report::read);
-        Report withBatches = Wire.read(Arrays.copyOf(bytes, bytes.length - Integer.BYTES), Report::read);
+        int afterProtocol = bytes.length - Long.BYTES - 1 - Integer.BYTES;
+        assertThat(Wire.read(Arrays.copyOf(bytes, afterProtocol), Report::read)).isEqualTo(today);
+        Report older = Wire.read(Arrays.copyOf(bytes, afterProtocol - Integer.BYTES - Long.BYTES), Report::read);
+        Report withBatches = Wire.read(Arrays.copyOf(bytes, afterProtocol - Integer.BYTES), Report::read);
         assertThat(withBatches.knowsBatches()).isTrue();
         assertThat(List.of(older, withBatches, Report.unreachable(NEXT, "")))
                 .extracting(Report::protocol)

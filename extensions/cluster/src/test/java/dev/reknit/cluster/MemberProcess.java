@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A member that is a process of its own, and answers lines of its parent, several at a time. */
 final class MemberProcess implements AutoCloseable {
+    private static final String PRLIMIT = "/usr/bin/prlimit";
     private static final String ANSWER = "answer ";
     private static final String UNKNOWN = "unknown";
     private static final String REFUSED = "refused ";
@@ -73,13 +75,23 @@ final class MemberProcess implements AutoCloseable {
                 .exceptionally(killed -> null);
     }
 
-    /** Takes lines such as {@code ARTICLE 5 3} to add five beside three other calls, {@code ARTICLE 0 0} to read, {@code leader} and {@code batched}. */
+    /**
+     * Answers lines such as {@code ARTICLE 5 3} (add five, concurrently with three other calls) and {@code ARTICLE 0 0}
+     * (read). A single word queries the member's status, or its events with that code.
+     */
     public static void main(String[] arguments) throws Exception {
         TestMember member = member(arguments);
         Stock object = member.make(Stock.class, "Inventory", "one");
         serve(words -> {
             if (words.length == 1) {
-                return words[0].equals("leader") ? member.leader() : member.batched();
+                return switch (words[0]) {
+                    case "leader" -> member.leader();
+                    case "ready" -> member.cluster().isReady();
+                    case "gauges" -> member.meter("healthy") + " " + member.meter("ready");
+                    case "problem" -> member.cluster().getProblem();
+                    case "batched" -> member.batched();
+                    default -> member.events(ClusterCode.valueOf(words[0]));
+                };
             }
             int amount = Integer.parseInt(words[1]);
             if (amount == 0) {
@@ -164,6 +176,22 @@ final class MemberProcess implements AutoCloseable {
             throw new OutcomeUnknownException(article, null);
         }
         return Integer.parseInt(answer);
+    }
+
+    void awaitReady() throws Exception {
+        Waiting.until(() -> ask("ready").equals("true"));
+    }
+
+    static boolean canFillDisk() {
+        return Files.isExecutable(Path.of(PRLIMIT));
+    }
+
+    /** Makes every write to a file fail, or succeed again. Unlike a small volume, this needs no privileges. */
+    void fillDisk(boolean full) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder(PRLIMIT, "--pid=" + process.pid(), "--fsize=" + (full ? "0:" : "unlimited:"))
+                        .start()
+                        .waitFor())
+                .isZero();
     }
 
     /** Sends the process a signal, such as {@code STOP}. */

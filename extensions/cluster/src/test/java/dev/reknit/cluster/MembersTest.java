@@ -8,12 +8,7 @@ import dev.reknit.runtime.store.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
 import java.util.UUID;
-import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -67,10 +62,14 @@ class MembersTest {
         assertThat(cluster.member("b").leader()).isEqualTo("d");
         operator.remove("d");
         assertThat(cluster.member("d").await(ClusterEvent.Renewed.class).reason())
-                .contains("code=CLUSTER_MEMBER_REBUILT", "the others have taken it out");
+                .contains("code=CLUSTER_MEMBER_REBUILT", "removed");
         assertThat(cluster.object("b").left("bolt")).isEqualTo(2);
-        assertThat(operator.getMembers()).extracting(MemberStatus::name).containsExactly("a", "b", "c");
-        assertThatThrownBy(() -> operator.lead("d")).hasMessage("Not done: there is no member d; allowed: a, b, c");
+        assertThat(operator.getMembers())
+                .filteredOn(each -> each.role() != MemberStatus.Role.LISTENER)
+                .extracting(MemberStatus::name)
+                .containsExactly("a", "b", "c");
+        assertThatThrownBy(() -> operator.lead("d"))
+                .hasMessage("Rejected: there is no voting member d; allowed: a, b, c");
         cluster.end("d");
     }
 
@@ -84,7 +83,7 @@ class MembersTest {
             assertThat(cluster.object("c").put("nut", 1)).isEqualTo(1);
         }
         assertThatThrownBy(() -> new TestMember("c", MEMBERS, folder.resolve("c")).start())
-                .hasMessageContaining("another program runs as this member");
+                .hasMessageContaining("another process runs as this member");
         assertThatThrownBy(() -> new TestMember("c", MEMBERS, folder.resolve("twin")).start())
                 .hasMessageContaining("it cannot listen at 127.0.0.1:");
     }
@@ -98,7 +97,7 @@ class MembersTest {
             }
             assertThat(stranger.start().getMembers().subList(0, 3)).allSatisfy(each -> {
                 assertThat(each.role()).isEqualTo(MemberStatus.Role.UNREACHABLE);
-                assertThat(each.problem()).contains("see that both have the same secret");
+                assertThat(each.problem()).contains("both use the same secret");
             });
         }
     }
@@ -107,11 +106,18 @@ class MembersTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "secret | open sesame | says where the secret is",
+                "secret | open sesame | must refer to the secret",
                 "secret | variable:REKNIT_NOT_SET | it has 0 characters",
-                "certificate | none.pem | names no file that can be read",
+                "certificate | none.pem | is not a readable file",
                 "members | a=1,b=1 | two members have the name or the address",
-                "members | a=1,b | is no member",
+                "members | a=1,b | is not a valid member",
+                "secret | env:REKNIT_NOT_SET | it has 0 characters",
+                "timeout | 6m | allowed: 1s to 5m",
+                "patience | 6m | allowed: 1s to 5m",
+                "electionTimeout | 2m | allowed: 200ms to 1m",
+                "leaderTimeout | 2m | allowed: 200ms to 1m",
+                "role | listener | a listener needs its own name",
+                "address | 7000 | takes its address from members",
                 "maxReadAge | 25h | allowed: 0s to 24h"
             })
     void wrongSetting_isRefused(String word, String value, String message) {
@@ -123,41 +129,29 @@ class MembersTest {
                 .hasMessageNotContaining("sesame");
     }
 
-    @Test
-    void certificates_admitThoseThatAreTrusted() throws Exception {
-        Path keys = folder.resolve("keys.p12");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", keys.toString()));
-        command.addAll(List.of(
-                "-genkeypair -alias m -keyalg EC -storepass testing -dname CN=m -ext san=ip:127.0.0.1".split(" ")));
-        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
-        KeyStore store = KeyStore.getInstance(keys.toFile(), "testing".toCharArray());
-        String trusted = pem("CERTIFICATE", store.getCertificate("m").getEncoded());
-        String key =
-                pem("PRIVATE KEY", store.getKey("m", "testing".toCharArray()).getEncoded());
-        X509KeyManager other = (X509KeyManager) new SharedSecret("any").keys();
-        String two = TestMember.members("a", "b");
-        try (TestCluster pair = new TestCluster(
-                folder.resolve("pair"),
-                two,
-                each -> each.set("certificate", trusted, "privateKey", key, "trust", trusted, "leaderTimeout", "2s"))) {
-            pair.start("a");
-            assertThat(pair.start("b").put("bolt", 1)).isEqualTo(1);
-            pair.start(
-                    "c",
-                    "members",
-                    two + ",c=" + TestMember.freePort(),
-                    "certificate",
-                    pem("CERTIFICATE", other.getCertificateChain("member")[0].getEncoded()),
-                    "privateKey",
-                    pem("PRIVATE KEY", other.getPrivateKey("member").getEncoded()));
-            assertThat(pair.member("c").cluster().getMembers().get(0).role()).isEqualTo(MemberStatus.Role.UNREACHABLE);
-        }
+    private static Stock listener(String name) throws Exception {
+        Stock object = cluster.start(name, "role", "listener", "address", "127.0.0.1:" + TestMember.freePort());
+        cluster.member(name).awaitReady();
+        return object;
     }
 
-    private static String pem(String kind, byte[] content) throws IOException {
-        String text = "-----BEGIN " + kind + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END "
-                + kind + "-----\n";
-        return Files.writeString(Files.createTempFile(folder, "", ".pem"), text).toString();
+    @Test
+    void listeners_joinAndLeaveWithoutAnOperator() throws Exception {
+        Cluster operator = cluster.member("a").cluster();
+        cluster.object("a").put("cog", 1);
+
+        assertThat(listener("x").put("cog", 1)).isEqualTo(2);
+        cluster.object("b").put("cog", 1);
+        assertThat(cluster.object("x").left("cog")).isEqualTo(3);
+        assertThatThrownBy(() -> operator.lead("x")).hasMessageContaining("no voting member x");
+
+        cluster.end("x");
+        assertThat(listener("x").put("cog", 1)).isEqualTo(4);
+        assertThat(cluster.object("a").left("cog")).isEqualTo(4);
+        assertThat(operator.getMembers())
+                .filteredOn(each -> each.role() == MemberStatus.Role.LISTENER)
+                .extracting(MemberStatus::name)
+                .containsExactly("x");
+        cluster.end("x");
     }
 }

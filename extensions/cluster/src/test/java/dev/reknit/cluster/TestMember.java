@@ -146,6 +146,24 @@ final class TestMember implements AutoCloseable {
         return events.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
+    List<Event> events(ClusterCode code) {
+        return events.stream().filter(each -> each.eventCode() == code).toList();
+    }
+
+    /** Waits for an event with a code, and returns its text. */
+    String await(ClusterCode code) throws Exception {
+        Waiting.until(() -> !events(code).isEmpty());
+        return events(code).get(0).toString();
+    }
+
+    void awaitReady() throws Exception {
+        try {
+            Waiting.until(cluster()::isReady);
+        } catch (AssertionError never) {
+            throw new AssertionError(name + " is not ready: " + cluster().getProblem() + "; " + events, never);
+        }
+    }
+
     /** The first event of a type. */
     <E> E await(Class<E> type) throws Exception {
         Waiting.until(() -> !events(type).isEmpty());

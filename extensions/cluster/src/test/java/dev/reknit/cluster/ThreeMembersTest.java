@@ -395,7 +395,7 @@ class ThreeMembersTest {
                 .getObjectName();
         ClusterMXBean bean = JMX.newMXBeanProxy(server, name, ClusterMXBean.class);
         assertThat(bean.getMembers()).hasSize(3).allMatch(each -> each.term() > 0 && each.lag() >= 0);
-        assertThat(bean.getMeters()).hasSize(14);
+        assertThat(bean.getMeters()).hasSize(16);
         assertThat(MEMBERS.get(0).meter("calls")).isPositive();
         assertThat(MEMBERS.get(0).meter("elections")).isPositive();
         Waiting.until(() -> MEMBERS.get(0).meter("quorum") == 1);

@@ -117,6 +117,7 @@ class AlertRulesTest {
         set.gauge(Catalogue.STORE_UNAVAILABLE, () -> broken);
         set.gauge(Catalogue.BACKUP_AGE, () -> broken * 100_000L);
         set.gauge(Catalogue.BACKUP_OFFSITE_AGE, () -> broken * 100_000L);
+        set.gauge(Catalogue.CLUSTER_HEALTHY, () -> 1 - broken);
         set.gauge(Catalogue.CLUSTER_QUORUM, () -> 1 - broken);
         set.gauge(Catalogue.CLUSTER_STOPPED, () -> broken);
         set.gauge(Catalogue.CLUSTER_MEMBERS, () -> broken, "unreachable");

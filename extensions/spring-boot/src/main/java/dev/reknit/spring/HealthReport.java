@@ -38,6 +38,7 @@ record HealthReport(boolean down, Map<String, Object> details) {
         List<String> ended = stores(Catalogue.STORE_ENDED, value -> value > 0);
         List<String> cutOff = stores(Catalogue.CLUSTER_QUORUM, value -> value == 0);
         List<String> stopped = stores(Catalogue.CLUSTER_STOPPED, value -> value > 0);
+        List<String> unhealthy = stores(Catalogue.CLUSTER_HEALTHY, value -> value == 0);
         List<String> unavailable = Stores.of(Environment.system()).open().entrySet().stream()
                 .filter(each -> each.getValue().outage() != null)
                 .map(each -> Disclosure.store(each.getKey()))
@@ -46,6 +47,7 @@ record HealthReport(boolean down, Map<String, Object> details) {
         boolean down = !unavailable.isEmpty()
                 || !ended.isEmpty()
                 || !cutOff.isEmpty()
+                || !unhealthy.isEmpty()
                 || !stopped.isEmpty()
                 || all.stream().anyMatch(each -> takesDown(each, needed));
         details.put("openBreakers", open);
@@ -53,7 +55,14 @@ record HealthReport(boolean down, Map<String, Object> details) {
         details.put("unavailableStores", unavailable);
         details.put("storesWithoutQuorum", cutOff);
         details.put("stoppedReplicas", stopped);
+        details.put("unhealthyMembers", unhealthy);
+        details.put("unreadyMembers", unreadyMembers());
         return new HealthReport(down, details);
+    }
+
+    /** Returns the cluster stores whose member in this process is not ready. */
+    static List<String> unreadyMembers() {
+        return stores(Catalogue.CLUSTER_READY, value -> value == 0);
     }
 
     /** Not once it allows a trial: an application that is down gets no call by which it could close. */

@@ -5,9 +5,13 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -19,7 +23,7 @@ import org.springframework.core.env.Environment;
  * Configures settings, the lifecycle, and the guarding of clients, transactions and {@code @Async} methods. Features
  * that need further libraries have their own auto-configurations.
  */
-@AutoConfiguration
+@AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @EnableConfigurationProperties(ReknitProperties.class)
 public class ReknitAutoConfiguration {
     @Bean(ReknitApplication.BEAN)
@@ -35,6 +39,13 @@ public class ReknitAutoConfiguration {
             throw new IllegalStateException("reknit.jdbc.atomic = true needs the dependency dev.reknit:reknit-jdbc");
         }
         return new AtomicWrapping(beans);
+    }
+
+    @Bean
+    @ConditionalOnClass(name = "dev.reknit.cluster.Cluster")
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    static ApplicationAvailabilityBean applicationAvailability() {
+        return new ClusterAvailability();
     }
 
     @Bean(WeavingCheck.BEAN)

@@ -49,8 +49,12 @@ class HealthTest {
 
     @Test
     void storeFailsCalls_isDown() {
-        for (MeterType each : List.of(Catalogue.STORE_ENDED, Catalogue.CLUSTER_STOPPED, Catalogue.CLUSTER_QUORUM)) {
-            long well = each.equals(Catalogue.CLUSTER_QUORUM) ? 1 : 0;
+        for (MeterType each : List.of(
+                Catalogue.STORE_ENDED,
+                Catalogue.CLUSTER_STOPPED,
+                Catalogue.CLUSTER_QUORUM,
+                Catalogue.CLUSTER_HEALTHY)) {
+            long well = each.equals(Catalogue.CLUSTER_QUORUM) || each.equals(Catalogue.CLUSTER_HEALTHY) ? 1 : 0;
             AtomicLong value = new AtomicLong(1 - well);
             MeterSet store = new MeterSet(Environment.system().metrics(), "orders");
             store.gauge(each, value::get);

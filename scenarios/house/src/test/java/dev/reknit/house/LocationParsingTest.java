@@ -32,7 +32,6 @@ class LocationParsingTest {
             SharedFiles Path.of e.getFile
             # Derived from a location that is already parsed.
             BackupRepository Path.of folder.toString
-            ClusterFiles new File folder
             FolderStoreProvider new File new
             Machine new FileInputStream file
             S3Site URI.create endpoint

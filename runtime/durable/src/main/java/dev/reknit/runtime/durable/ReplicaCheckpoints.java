@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaCheckpoints implements AutoCloseable {
     /** The type of a record behind the objects of a checkpoint, with a call that no process has made yet. */
-    private static final int CALL = 5;
+    public static final int CALL = 5;
 
     private final DurableStore store;
 

@@ -130,7 +130,11 @@ public final class StoredStates {
             return new StoredState(identity, null, 0, 0, 0, 0, pendingCommands(past), recipe.isKnown());
         }
         StateTree tree = new StateTree();
-        past.values(tree::record);
+        past.values((type, bytes) -> {
+            if (type != ReplicaCheckpoints.CALL) {
+                tree.record(type, bytes);
+            }
+        });
         long file = recipe.files().isEmpty() ? 0 : newest(recipe).number();
         return new StoredState(
                 identity,
@@ -139,7 +143,7 @@ public final class StoredStates {
                 recipe.position(),
                 file,
                 recipe.logged().size(),
-                pendingCommands(past),
+                pendingCommands(past) + past.clusterCalls(),
                 true);
     }
 

@@ -230,6 +230,14 @@ public final class Catalogue {
             "store",
             "recoveredResult");
 
+    /** {@code ft.cluster.healthy}. */
+    public static final MeterType CLUSTER_HEALTHY =
+            gauge("ft.cluster.healthy", "1 while this member applies log entries", "store");
+
+    /** {@code ft.cluster.ready}. */
+    public static final MeterType CLUSTER_READY =
+            gauge("ft.cluster.ready", "1 while this member has caught up and can serve calls", "store");
+
     /** {@code ft.cluster.quorum}. */
     public static final MeterType CLUSTER_QUORUM =
             gauge("ft.cluster.quorum", "1 while this member has a leader and reaches a majority", "store");
@@ -329,6 +337,8 @@ public final class Catalogue {
                 ATOMIC_WAITS,
                 ATOMIC_WAITING_DURATION,
                 ATOMIC_RECOVERED,
+                CLUSTER_HEALTHY,
+                CLUSTER_READY,
                 CLUSTER_QUORUM,
                 CLUSTER_LEADER,
                 CLUSTER_TERM,

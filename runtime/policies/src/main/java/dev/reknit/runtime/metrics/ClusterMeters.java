@@ -24,12 +24,16 @@ public record ClusterMeters(
         LAG,
         REACHABLE,
         UNREACHABLE,
-        STOPPED
+        STOPPED,
+        HEALTHY,
+        READY
     }
 
     /** The meters of a store, by its name; they can be read from now on. */
     public static ClusterMeters of(Metrics metrics, String store, ToLongFunction<Reading> now) {
         MeterSet set = new MeterSet(metrics, store);
+        set.gauge(Catalogue.CLUSTER_HEALTHY, () -> now.applyAsLong(Reading.HEALTHY));
+        set.gauge(Catalogue.CLUSTER_READY, () -> now.applyAsLong(Reading.READY));
         set.gauge(Catalogue.CLUSTER_QUORUM, () -> now.applyAsLong(Reading.QUORUM));
         set.gauge(Catalogue.CLUSTER_LEADER, () -> now.applyAsLong(Reading.LEADER));
         set.gauge(Catalogue.CLUSTER_TERM, () -> now.applyAsLong(Reading.TERM));

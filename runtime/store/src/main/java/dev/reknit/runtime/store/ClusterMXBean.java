@@ -5,40 +5,69 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The members of a replicated store, through one of them: {@code dev.reknit:type=Cluster,name="STORE"}. Operations return when they are done. If that is not possible, they throw
- * an {@link IllegalStateException} that says why.
+ * Manages a cluster through one of its members: {@code dev.reknit:type=Cluster,name="STORE"}. Operations return when
+ * they are complete, or throw an {@link IllegalStateException} with the reason.
  */
-@Description("The members of a replicated store, through one of them")
+@Description("Manages a cluster through one of its members")
 public interface ClusterMXBean {
     @Description("The name of this member")
     String getMember();
 
-    @Description("Asks all members how they stand; sorted by name. Needs no majority")
+    @Description("Queries the status of all members, sorted by name. Needs no quorum")
     List<MemberStatus> getMembers();
+
+    /**
+     * Returns whether this member applies log entries: it has joined, has a leader and a quorum, can write its log, has
+     * not stalled, and has no stopped object.
+     */
+    @Description("Whether this member applies log entries")
+    default boolean isHealthy() {
+        return getProblem().isEmpty();
+    }
+
+    /**
+     * Returns whether this member is in service and has caught up with the leader. A stopped object makes a member
+     * unhealthy, but leaves it ready.
+     */
+    @Description("Whether this member has caught up with the leader and can serve calls")
+    default boolean isReady() {
+        return isHealthy();
+    }
+
+    @Description("Why this member is unhealthy or not ready; empty otherwise")
+    default String getProblem() {
+        return getMembers().stream()
+                .filter(each -> each.name().equals(getMember()))
+                .map(MemberStatus::problem)
+                .findFirst()
+                .orElse("");
+    }
 
     @Description("The meters ft.cluster.* of this member, by name and tags")
     Map<String, Long> getMeters();
 
     /**
-     * Admits a program that runs and waits for that. It has a vote when it has caught up. It takes the place of a member with its name that does not answer.
+     * Adds a running process as a voting member, and returns when it has caught up. It replaces an unreachable member
+     * of the same name.
      *
      * @param address {@code HOST:PORT}
      */
-    @Description("Admits a program that runs and waits for that")
+    @Description("Adds a running process as a voting member")
     void add(String name, String address);
 
-    @Description("Takes a member out, whether it runs or not. Refused if the rest would have no majority that runs")
+    @Description("Removes a voting member, running or not. Rejected if the others would have no quorum")
     void remove(String name);
 
-    @Description("Has a member lead")
+    @Description("Transfers the leadership to a voting member")
     void lead(String name);
 
     /**
-     * Gives up a call that no member can make, so that its object goes on. Refused unless all members answer, and none has made it.
+     * Skips a call that no member can apply, so that its object resumes. Rejected unless all voting members respond and
+     * none has applied the call.
      *
-     * @param index of its entry in the log, as {@link MemberStatus#problem} names it
+     * @param index the log entry, as {@link MemberStatus#problem} names it
      */
-    @Description("Gives up a call that no member can make, so that its object goes on")
+    @Description("Skips a call that no member can apply, so that its object resumes")
     void skip(long index);
 
     @Description("Backs up all objects to reknit.store.<name>.backup.to; returns the number of the backup")

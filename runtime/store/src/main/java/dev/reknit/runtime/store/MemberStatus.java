@@ -1,26 +1,28 @@
 package dev.reknit.runtime.store;
 
 /**
- * How a member of a cluster stands.
+ * The status of a cluster member.
  *
  * @param address {@code HOST:PORT}
- * @param term the number of the last election that it knows of; -1 if it does not answer
- * @param applied the last entry of the log that its objects have; -1 likewise
- * @param lag by how many entries it is behind the member that is furthest; -1 likewise
- * @param problem what needs attention, with the cure; empty if nothing does
+ * @param term its Raft term; -1 if it is unreachable
+ * @param applied the last log entry that it has applied; -1 if it is unreachable
+ * @param lag the number of entries by which it trails the most advanced member; -1 if it is unreachable
+ * @param problem its fault, with the remedy; empty if it has none
  */
 public record MemberStatus(String name, String address, Role role, long term, long applied, long lag, String problem) {
-    /** What a member does. */
+    /** The role of a member. */
     public enum Role {
-        /** It puts calls in their order. */
+        /** Orders the calls. */
         LEADER,
-        /** It takes them from the leader, and votes. */
+        /** Receives calls from the leader, and votes. */
         FOLLOWER,
-        /** It knows no leader. */
+        /** Has no leader. */
         CANDIDATE,
-        /** It is not admitted, and has no vote. */
+        /** Is out of service: not admitted yet, or stopped by a failure. */
         WAITING,
-        /** It does not answer. */
-        UNREACHABLE
+        /** Does not respond. */
+        UNREACHABLE,
+        /** Receives calls from the leader, but never votes. Keeps this role while it is unreachable. */
+        LISTENER
     }
 }

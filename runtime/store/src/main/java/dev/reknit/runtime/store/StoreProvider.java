@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,18 @@ public interface StoreProvider {
      * @hidden Internal; not part of the API.
      */
     default @Nullable ReplicatedStore replicate(StoreSettings settings) {
+        return null;
+    }
+
+    /**
+     * Reads the folder of a stopped cluster member without changing it.
+     *
+     * @param skipped the log entries to leave out
+     * @return null if this provider has no cluster members
+     * @throws StoreException if the member is running, or its folder cannot be read
+     * @hidden Internal; not part of the API.
+     */
+    default @Nullable MemberContents readMember(Path folder, Set<Long> skipped) {
         return null;
     }
 

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
@@ -12,11 +13,14 @@ import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.RecoveryEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.journal.ReplayException;
 import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
+import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.Stores;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -51,6 +55,9 @@ public final class Recovery implements ReplayListener {
     private long entries;
     private boolean replayed;
 
+    /** Calls that a cluster had logged after the state in the checkpoint. */
+    private final List<ReplicatedStore.TimedCall> clusterCalls = new ArrayList<>();
+
     /** How many calls were recovered from redo records. */
     private long redone;
 
@@ -75,7 +82,7 @@ public final class Recovery implements ReplayListener {
 
         try {
             ReplayResult result = loadAndReplay();
-            replayed = result.entries() > 0;
+            replayed = result.entries() > 0 || !clusterCalls.isEmpty();
             if (!isFilled && result.entries() == 0) {
                 durable.unsaved().baseline().constructed();
             }
@@ -180,6 +187,7 @@ public final class Recovery implements ReplayListener {
     }
 
     private boolean fill(StoredCheckpoint generation) {
+        clusterCalls.clear();
         GraphDecoding decoding = new GraphDecoding(durable.types());
         List<StoredCheckpoint> chain = store.checkpointIndex().chain(generation);
         if (chain == null) {
@@ -234,7 +242,9 @@ public final class Recovery implements ReplayListener {
         hash = file == null || newest.isAny() ? newest.hash() : file.header().hash();
         redone = newest.calls();
         durable.unsaved().volume().add(newest.calls(), newest.bytes());
-        if (decoding.know(durable.unsaved().table())
+        if (!clusterCalls.isEmpty()) {
+            replayClusterCalls(newest);
+        } else if (decoding.know(durable.unsaved().table())
                 && newest.gap() == 0
                 && (file == null || !file.isUnderFormerName())) {
             if (durable.effects() != null) {
@@ -243,6 +253,19 @@ public final class Recovery implements ReplayListener {
             durable.buildOn(file);
             durable.unsaved().begin(position, newest.isAny());
         }
+    }
+
+    /** No increment may build on a checkpoint with such calls, so any later state is complete and includes them. */
+    private void replayClusterCalls(LoggedCheckpoints newest) {
+        if (newest.isAny()) {
+            clusterCalls.clear();
+            return;
+        }
+        OrderedCalls calls = new OrderedCalls(durable.journal(), durable.types(), (call, method, memory) -> {
+            throw new IllegalStateException(method + " cannot be sent during recovery");
+        });
+        clusterCalls.forEach(each -> calls.run(self, each.call(), each.millis(), arguments -> {}));
+        redone += clusterCalls.size();
     }
 
     private void tellCollapsed(Set<String> kinds) {
@@ -275,9 +298,14 @@ public final class Recovery implements ReplayListener {
     private void read(StoredCheckpoint generation, GraphDecoding into) {
         store.store().readSnapshot(generation.snapshot(), (number, type, data) -> {
             if (number > 1) {
+                long millis = type == ReplicaCheckpoints.CALL ? data.getLong() : 0;
                 byte[] bytes = new byte[data.remaining()];
                 data.get(bytes);
-                into.record(type, bytes);
+                if (type == ReplicaCheckpoints.CALL) {
+                    clusterCalls.add(new ReplicatedStore.TimedCall(0, millis, bytes));
+                } else {
+                    into.record(type, bytes);
+                }
             }
         });
     }

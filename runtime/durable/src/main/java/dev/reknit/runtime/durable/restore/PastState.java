@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.restore;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
 import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.CommitRecord;
@@ -97,6 +98,13 @@ public final class PastState {
 
     public void values(EncodedRecords.Taker to) {
         values.forEach(each -> to.take(each.type(), each.bytes().toByteArray()));
+    }
+
+    /** Counts the values that are calls, which a cluster had logged after the state. */
+    public long clusterCalls() {
+        return values.stream()
+                .filter(each -> each.type() == ReplicaCheckpoints.CALL)
+                .count();
     }
 
     public void calls(RecordReader to) {

@@ -1,0 +1,43 @@
+package dev.reknit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+@EnabledIf("dev.reknit.cluster.MemberProcess#canFillDisk")
+class FullDiskTest {
+    @Test
+    void memberWithAFullDisk_isUnhealthy_andRejoinsWhenThereIsSpace(@TempDir Path folder) throws Exception {
+        String members = TestMember.members("a", "b", "c");
+        // The first member by name founds the cluster, and leads it.
+        try (MemberProcess a = new MemberProcess(
+                        MemberProcess.class, "-XX:TieredStopAtLevel=1", "a", members, folder, "electionTimeout", "2s");
+                TestCluster others = new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"))) {
+            others.start("c");
+            Stock stock = others.start("b");
+            stock.put("bolt", 1);
+            a.awaitReady();
+
+            a.fillDisk(true);
+            assertThat(stock.put("bolt", 1)).isEqualTo(2);
+
+            Waiting.until(() -> a.ask("CLUSTER_STORAGE_FAILED").contains("replica-a"));
+            assertThat(a.ask("gauges")).isEqualTo("0 0");
+            assertThat(a.ask("problem")).contains("cannot write", "replica-a");
+            assertThat(others.member("b").cluster().getMembers().get(0).problem())
+                    .isNotEmpty();
+
+            a.fillDisk(false);
+            Waiting.until(() -> a.ask("gauges").equals("1 1"));
+            assertThat(a.ask("CLUSTER_STORAGE_RECOVERED")).contains("replica-a");
+            assertThat(a.ask("CLUSTER_MEMBER_REBUILT")).isEqualTo("[]");
+            others.end("c");
+            assertThat(a.ask("bolt", 1)).isEqualTo(3);
+        }
+    }
+}
