@@ -4,9 +4,9 @@ assert builds.size() == 6
 assert builds[0].contains('Reknit: 2 methods in 2 classes woven, 4 classes looked at, ')
 
 // The declaration of the module is compiled again each time, since its class file requires more than the compiler is given.
-assert builds[1].contains('Reknit: nothing new to weave, 1 class looked at, 3 unchanged')
+assert builds[1].contains('Reknit: nothing new to weave, 4 classes looked at')
 
-assert builds[2].contains('Reknit: 1 method in 1 class woven, 2 classes looked at, 2 unchanged')
+assert builds[2].contains('Reknit: 1 method in 1 class woven, 4 classes looked at')
 
 assert builds[3].contains('Reknit: 2 methods in 2 classes woven, 4 classes looked at')
 

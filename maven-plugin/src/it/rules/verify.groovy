@@ -14,7 +14,6 @@ assert report.contains('attempts()  Retry(maxRetries=2, jitter=0, delay=1 [targe
 
 assert builds[2].contains('[ERROR] target/classes/reknit.rules:2: there is no policy Rety, was Retry meant?')
 assert builds[2].contains('[ERROR] target/classes/reknit.rules:3: "cflow(execution(* it.*.*(..)))" is not supported')
-assert builds[2].contains('it.Flaky was woven with other rules')
 assert builds[2].contains('Reknit wove nothing')
 assert !builds[2].contains('selects no method')
 return true

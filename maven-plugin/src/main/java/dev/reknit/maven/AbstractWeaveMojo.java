@@ -2,18 +2,15 @@ package dev.reknit.maven;
 
 import dev.reknit.weaver.ModuleDeclaration;
 import dev.reknit.weaver.RuntimePart;
-import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.check.Problem;
-import dev.reknit.weaver.model.ClassIndex;
-import dev.reknit.weaver.report.WeaveReport;
-import dev.reknit.weaver.track.TrackingDecisions;
+import dev.reknit.weaver.project.ProjectInputs;
+import dev.reknit.weaver.project.WeaveFailedException;
+import dev.reknit.weaver.project.WeaveOptions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.maven.artifact.Artifact;
@@ -28,8 +25,7 @@ import org.codehaus.plexus.util.xml.Xpp3Dom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What both weaving goals do: gather what Maven knows, have the directory gone through, say what was
- * found, and write it if nothing speaks against it.
+ * The parameters of both weaving goals, from which it sets up a {@link DirectoryPass}.
  */
 abstract class AbstractWeaveMojo extends AbstractMojo {
     /** The project whose classes are woven. */
@@ -82,8 +78,8 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     private boolean skip;
 
     /**
-     * Where the weave report is written, as text and as JSON, and where the plugin keeps what it must know to
-     * leave unchanged classes alone. Give each execution of one goal its own.
+     * Where the weave report is written, as text and as JSON, and where the plugin keeps the unwoven
+     * classes for later builds. Give each execution of one goal its own.
      */
     @Parameter(property = "reknit.reportDirectory", defaultValue = "${project.build.directory}/reknit")
     @SuppressWarnings("NullAway.Init") // set by Maven
@@ -133,63 +129,62 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     private void weave(Directories directories, List<Path> ruleFiles)
             throws IOException, DependencyResolutionRequiredException, MojoFailureException {
         long start = System.nanoTime();
-        Path stateFile = reportFile(".state");
-        WeaveState before = StateFile.read(stateFile);
-        ConfigurationFile configured = ConfigurationFile.read(directories.from());
-        Verdict verdict = new Verdict(getLog(), failOnError, failOnWarning);
-        Findings findings;
-        WeaveState now;
-        try (ClassPath classPath = new ClassPath(classPath(directories))) {
-            ClassIndex index = classPath.index();
-            ClassFilter filter = new ClassFilter(includes, excludes);
-            RuleSources ruled = RuleSources.read(ruleFiles, project.getBasedir().toPath(), classPath);
-            now = new WeaveState(
-                    plugin.getVersion(), configuration(directories, configured), ruled.fingerprint(), "", Map.of());
-            Weaver plain = Weaver.standard()
-                    .with(configured.settings())
-                    .with(ruled.book().in(index));
-            Weaver weaver = tracking
-                    ? plain.with(new TrackingDecisions(index, new ProjectClasses(directories.from(), filter)))
-                    : plain;
-            DirectoryPass pass = new DirectoryPass(weaver, index, directories, filter, before, now);
-            findings = pass.run();
-            List<Problem> beside = new ArrayList<>(configured.problems());
-            beside.addAll(configured.settings().unmatched(index));
-            if (isForMainClasses()) {
-                beside.addAll(filter.unmatched());
-            }
-            beside.addAll(ruled.problems());
-            if (isForMainClasses() && !ruled.hasErrors() && findings.stale().isEmpty()) {
-                beside.addAll(ruled.unmatched(findings.rules()));
-            }
-            beside.addAll(OtherModules.unwoven(otherModules(directories), index));
-            findings.beside(beside);
-            if (findings.differFrom(before) || !Files.exists(reportFile(".json"))) {
-                write(pass.report());
-            }
-            if (isEachSourceCompiledAlone()) {
-                findings.compileModuleAgain();
-            }
-            verdict.onRuntime(findings, index, plugin.getVersion());
+        WeaveOptions options = new WeaveOptions(includes, excludes, ruleFiles, tracking, failOnError, failOnWarning);
+        ProjectInputs inputs = new ProjectInputs(
+                project.getBasedir().toPath(),
+                directories.from(),
+                classPath(directories),
+                List.copyOf(otherModules(directories)),
+                isForMainClasses(),
+                options);
+        DirectoryPass pass = new DirectoryPass(
+                directories,
+                inputs,
+                reportDirectory.toPath().resolve(fileName()),
+                weaverVersion(),
+                isEachSourceCompiledAlone());
+        claim(pass.stateFile(), options);
+        DirectoryPass.Result result;
+        try {
+            result = pass.run(new MavenTool(getLog(), plugin.getVersion()));
+        } catch (WeaveFailedException failure) {
+            throw new MojoFailureException(failure.getMessage(), failure);
         }
-        verdict.on(findings);
-        boolean sameConfiguration = before.configuration().equals(now.configuration());
-        now = now.with(findings.owned(), findings.apply(sameConfiguration ? before : WeaveState.NONE));
-        if (!now.equals(before)) {
-            StateFile.write(now, stateFile);
+        if (!isForMainClasses()) {
+            startTestsWithRuntime(result.outcome());
         }
-        if (!isForMainClasses() && findings.classesGuarded() > 0) {
-            startTestsWithRuntime(findings);
-        }
-        getLog().info(Summary.line(findings, System.nanoTime() - start));
+        getLog().info(String.format(Locale.ROOT, "%s, %.1f s", result.summary(), (System.nanoTime() - start) / 1e9));
     }
 
-    private void startTestsWithRuntime(Findings tests) throws IOException {
+    /** Two executions that share their state but select different classes would undo each other's work. */
+    private void claim(Path stateFile, WeaveOptions options) throws MojoFailureException {
+        String selection =
+                "includes " + options.includes() + ", excludes " + options.excludes() + ", rules " + options.rules();
+        Object earlier = project.getContextValue(stateFile.toString());
+        if (earlier != null && !earlier.equals(selection)) {
+            throw new MojoFailureException("Reknit: two executions weave " + classesDirectory() + ", one with "
+                    + earlier + " and one with " + selection + "; merge them, or give each its own reportDirectory");
+        }
+        project.setContextValue(stateFile.toString(), selection);
+    }
+
+    /** Distinguishes builds of one snapshot version, too. */
+    private String weaverVersion() throws IOException {
+        StringBuilder version = new StringBuilder(plugin.getVersion());
+        for (Artifact each : plugin.getArtifacts()) {
+            if (each.getFile() != null) {
+                version.append(Fingerprint.stamp(each.getFile().toPath()));
+            }
+        }
+        return version.toString();
+    }
+
+    private void startTestsWithRuntime(WeaveState.Outcome tests) throws IOException {
         Path declaration = Path.of(project.getBuild().getOutputDirectory()).resolve(ModuleDeclaration.FILE);
         if (Files.exists(declaration)) {
-            RuntimePart needed = tests.neededByAll();
+            RuntimePart needed = tests.needed();
             ModuleDeclaration.of(Files.readAllBytes(declaration))
-                    .map(module -> TestModule.options(module, needed, tests.packages()))
+                    .map(module -> TestModule.options(module, needed, new TreeSet<>(tests.packages())))
                     .filter(options -> !options.isEmpty())
                     .ifPresent(options -> {
                         TestModule.add(options, project.getProperties());
@@ -212,12 +207,13 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
         return "false".equals(own == null ? incrementalCompilation : own.getValue());
     }
 
-    /** The directory itself comes first: it need not be the one that Maven knows. */
+    /** Returns the class path without the goal's own directories. */
     private List<Path> classPath(Directories directories) throws DependencyResolutionRequiredException {
-        List<Path> elements = new ArrayList<>();
-        elements.add(directories.from());
-        classPath(project).forEach(each -> elements.add(Path.of(each)));
-        return elements;
+        return classPath(project).stream()
+                .map(each -> Path.of(each).toAbsolutePath().normalize())
+                .filter(each -> !each.equals(directories.from()) && !each.equals(directories.to()))
+                .distinct()
+                .toList();
     }
 
     /** Those of the same build, and jars of the same group: nobody else's would be woven by this plugin. */
@@ -233,8 +229,6 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
                 modules.add(each.getFile().toPath().toAbsolutePath().normalize());
             }
         }
-        modules.remove(directories.from());
-        modules.remove(directories.to());
         modules.remove(Path.of(project.getBuild().getOutputDirectory())
                 .toAbsolutePath()
                 .normalize());
@@ -242,19 +236,5 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
                 .toAbsolutePath()
                 .normalize());
         return modules;
-    }
-
-    private String configuration(Directories directories, ConfigurationFile configured) {
-        return directories + ", includes " + includes + ", excludes " + excludes + ", tracking " + tracking
-                + configured.fingerprint();
-    }
-
-    private void write(WeaveReport report) throws IOException {
-        AtomicFile.writeIfDifferent(reportFile(".txt"), report.text());
-        AtomicFile.writeIfDifferent(reportFile(".json"), report.json());
-    }
-
-    private Path reportFile(String suffix) {
-        return reportDirectory.toPath().resolve(fileName() + suffix);
     }
 }

@@ -12,9 +12,4 @@ record Directories(Path from, Path to) {
     boolean inPlace() {
         return from.equals(to);
     }
-
-    /** The path of a file of {@link #from}, relative to it, with slashes. */
-    String name(Path file) {
-        return from.relativize(file).toString().replace(from.getFileSystem().getSeparator(), "/");
-    }
 }

@@ -1,194 +1,139 @@
 package dev.reknit.maven;
 
-import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.Weaving;
-import dev.reknit.weaver.model.ClassIndex;
-import dev.reknit.weaver.report.ClassReport;
-import dev.reknit.weaver.report.WeaveReport;
-import dev.reknit.weaver.track.Survey;
+import dev.reknit.maven.WeaveState.Outcome;
+import dev.reknit.weaver.ModuleDeclaration;
+import dev.reknit.weaver.project.BuildTool;
+import dev.reknit.weaver.project.FileTrees;
+import dev.reknit.weaver.project.ProjectInputs;
+import dev.reknit.weaver.project.ProjectWeaver;
+import dev.reknit.weaver.project.WeaveFailedException;
+import dev.reknit.weaver.project.WovenProject;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import org.jspecify.annotations.Nullable;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * One pass over a directory: finds what changed since the last build and weaves it, in memory. Nothing
- * is written before {@link Findings#apply}, so a build that fails leaves every class as the compiler wrote
- * it, and the next build finds the same errors again.
+ * One execution of a weaving goal. If any input has changed, it weaves all classes from the compiler's output and
+ * writes the files that differ. A build that fails changes no class. The state is saved before the first class is
+ * overwritten, so a killed build loses no original.
  *
- * <p>A file with the size and time of change it was left with is not read, unless it inherits other annotations now, or
- * checkpointed objects are made of other classes now. A woven class keeps the time of
- * change of the class it replaces: build tools that compare it with the source see no difference.
+ * @param report the path of the report files, without a suffix
+ * @param version identifies the weaver
+ * @param recompileModule whether to backdate a changed module declaration. A compiler that is given only changed
+ *     sources would otherwise read it, and not find the added modules on its module path
  */
-final class DirectoryPass extends SimpleFileVisitor<Path> {
-    private static final String CLASS = ".class";
+record DirectoryPass(
+        Directories directories, ProjectInputs inputs, Path report, String version, boolean recompileModule) {
+    /** Older than any source. */
+    private static final FileTime OUTDATED = FileTime.from(Instant.parse("1980-01-02T00:00:00Z"));
 
-    private final Weaver weaver;
-    private final ClassIndex index;
-    private final Directories directories;
-    private final ClassFilter filter;
-    private final WeaveState before;
-    private final boolean trusted;
-    private final String version;
-    private final boolean sameRules;
-    private final Findings findings;
-    private boolean sameOwned = true;
+    /** The results of a pass, and its line for the log. */
+    record Result(Outcome outcome, String summary) {}
 
-    /**
-     * Prepares a pass.
-     *
-     * @param before what the last build left
-     * @param now the version and configuration of this build; its files are not looked at
-     */
-    DirectoryPass(
-            Weaver weaver,
-            ClassIndex index,
-            Directories directories,
-            ClassFilter filter,
-            WeaveState before,
-            WeaveState now) {
-        this.weaver = weaver;
-        this.index = index;
-        this.directories = directories;
-        this.filter = filter;
-        this.before = before;
-        this.version = now.version();
-        this.sameRules = before.rules().equals(now.rules());
-        this.trusted = before.version().equals(now.version())
-                && before.configuration().equals(now.configuration())
-                && sameRules;
-        this.findings = new Findings(directories);
-    }
-
-    /** Goes through the directory, once. */
-    Findings run() throws IOException {
-        Survey survey = weaver.survey(index);
-        if (survey != null) {
-            String owned = new ProjectSurvey(survey, directories, filter, index, trusted ? before : WeaveState.NONE)
-                    .owned(before);
-            sameOwned = owned.equals(before.owned());
-            findings.owned(owned);
+    Result run(BuildTool tool) throws IOException, WeaveFailedException {
+        deleteUnfinishedFiles();
+        WeaveState before = WeaveState.read(stateFile());
+        String settings = Fingerprint.ofInputs(inputs, version + recompileModule);
+        if (before.fingerprint().equals(fingerprint(settings))) {
+            before.outcome().warnings().forEach(tool::warn);
+            return new Result(
+                    before.outcome(),
+                    "Reknit: nothing new to weave, 0 classes looked at, "
+                            + before.outcome().classes() + " unchanged");
         }
-        Files.walkFileTree(directories.from(), this);
-        findings.declareRuntime();
-        return findings;
+        CompiledClasses compiled = new CompiledClasses(directories.from(), before.originals());
+        WovenProject woven = ProjectWeaver.weave(compiled.unwoven(), inputs);
+        AtomicFile.writeIfDifferent(file(".txt"), woven.report().text());
+        AtomicFile.writeIfDifferent(file(".json"), woven.report().json());
+        List<String> warnings = woven.check(inputs.options(), tool);
+        Outcome outcome = new Outcome(compiled.unwoven().size(), packages(woven), woven.needed(), warnings);
+        Set<String> written = directories.inPlace()
+                ? overwrite(compiled, woven, settings, outcome)
+                : mirror(before.copies(), woven, settings, outcome);
+        return new Result(outcome, woven.summary(outcome.classes(), written));
     }
 
-    /** The report on all classes that {@link #run()} came by; those that did not change are read for it. */
-    WeaveReport report() throws IOException {
-        WeaveReport report = new WeaveReport();
-        for (String each : findings.reported()) {
-            ClassReport known = findings.fresh(each).orElse(null);
-            report.add(known != null ? known : readAgain(each));
+    /** Each pair of directories has its own state. It stays valid when the project is moved. */
+    Path stateFile() {
+        String pair = shown(directories.from()) + " " + shown(directories.to());
+        return file("-" + Integer.toHexString(pair.hashCode()) + ".state");
+    }
+
+    private Path shown(Path directory) {
+        return directory.startsWith(inputs.folder()) ? inputs.folder().relativize(directory) : directory;
+    }
+
+    private Path file(String suffix) {
+        return report.resolveSibling(report.getFileName() + suffix);
+    }
+
+    /** Covers the reports, since a failed build replaces them without changing the state. */
+    private String fingerprint(String settings) throws IOException {
+        StringBuilder all = new StringBuilder(settings).append(Fingerprint.of(directories));
+        for (Path each : List.of(file(".txt"), file(".json"))) {
+            all.append(Files.exists(each) ? Fingerprint.of(Files.readAllBytes(each)) : "-");
         }
-        findings.beside().forEach(report::add);
-        return report;
+        return all.toString();
     }
 
-    private ClassReport readAgain(String name) throws IOException {
-        byte[] classFile = Files.readAllBytes(directories.from().resolve(name));
-        return weaver.weave(classFile, index).report().withProblems(findings.problems(name));
-    }
-
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-        String name = directories.name(file);
-        if (name.endsWith(AtomicFile.UNFINISHED)) {
-            Files.deleteIfExists(file);
-        } else if (name.endsWith(CLASS)) {
-            visitClass(name, file, attributes);
-        } else if (!directories.inPlace()) {
-            visitResource(name, attributes);
-        }
-        return FileVisitResult.CONTINUE;
-    }
-
-    private void visitResource(String name, BasicFileAttributes attributes) {
-        WeaveState.Entry left = leftAsIs(name, attributes);
-        if (left != null) {
-            findings.keep(name, left);
-        } else {
-            findings.plain(name, attributes, InheritedAnnotations.NONE);
-        }
-    }
-
-    private void visitClass(String name, Path file, BasicFileAttributes attributes) throws IOException {
-        WeaveState.Entry left = leftAsIs(name, attributes);
-        if (left != null) {
-            findings.unchanged();
-            findings.keep(name, left);
-            return;
-        }
-        String wovenBy = wovenBy(name, attributes);
-        if (!filter.matches(name)) {
-            if (wovenBy != null) {
-                findings.stale(name, "is excluded now, but woven already");
+    private void deleteUnfinishedFiles() throws IOException {
+        for (Path each : FileTrees.list(directories.to()).values()) {
+            if (each.toString().endsWith(AtomicFile.UNFINISHED)) {
+                Files.delete(each);
             }
-            findings.plain(name, attributes, InheritedAnnotations.NONE);
-        } else if (wovenBy != null && !wovenBy.equals(version)) {
-            findings.stale(name, "was woven by Reknit " + wovenBy);
-        } else if (wovenBy != null && !sameRules) {
-            findings.stale(name, "was woven with other rules");
-        } else if (wovenBy != null && !isHeritageUnchanged(name)) {
-            findings.stale(name, "inherits other annotations than when it was woven");
-        } else {
-            look(name, Files.readAllBytes(file), attributes);
         }
     }
 
-    /** What the last build knew of a file; null if the file or the configuration changed. */
-    private WeaveState.@Nullable Entry leftAsIs(String name, BasicFileAttributes attributes) {
-        WeaveState.Entry entry = before.files().get(name);
-        boolean same = trusted
-                && entry != null
-                && entry.isUnchanged(attributes)
-                && entry.heritage().isUnchanged(index)
-                && (sameOwned || (entry.woven() && directories.inPlace()))
-                && (directories.inPlace() || Files.exists(directories.to().resolve(name)));
-        return same ? entry : null;
-    }
-
-    /** The version that wove the file in place; null if it is not known to be woven. */
-    private @Nullable String wovenBy(String name, BasicFileAttributes attributes) {
-        WeaveState.Entry entry = before.files().get(name);
-        boolean woven = directories.inPlace() && entry != null && entry.woven() && entry.isUnchanged(attributes);
-        return woven ? before.version() : null;
-    }
-
-    private boolean isHeritageUnchanged(String name) {
-        WeaveState.Entry entry = before.files().get(name);
-        return entry == null || entry.heritage().isUnchanged(index);
-    }
-
-    private void look(String name, byte[] classFile, BasicFileAttributes attributes) {
-        findings.lookedAt();
-        InheritedAnnotations heritage = InheritedAnnotations.of(classFile, index);
-        if (!weaver.mayConcern(classFile, index::passesOnAnnotations) && weaver.letPass(internalName(name))) {
-            findings.plain(name, attributes, heritage);
-            return;
+    private Set<String> overwrite(CompiledClasses compiled, WovenProject woven, String settings, Outcome outcome)
+            throws IOException, WeaveFailedException {
+        Map<String, byte[]> changes = compiled.changes(woven);
+        new WeaveState("", compiled.originals(woven, changes.keySet()), List.of(), outcome).write(stateFile());
+        for (Map.Entry<String, byte[]> each : changes.entrySet()) {
+            Path file = directories.to().resolve(each.getKey());
+            boolean backdate = recompileModule && each.getKey().equals(ModuleDeclaration.FILE);
+            // The jar plugin packages only if a file is newer than the jar, so the time must not be preserved.
+            AtomicFile.write(file, each.getValue(), backdate ? OUTDATED : null);
         }
-        Weaving weaving;
-        try {
-            weaving = weaver.weave(classFile, index);
-        } catch (RuntimeException failure) {
-            weaver.letPass(internalName(name));
-            findings.failed(name, failure);
-            findings.plain(name, attributes, heritage);
-            return;
-        }
-        if (weaving.classFile() != null) {
-            findings.woven(name, attributes, heritage, weaving.classFile(), weaving.report());
-        } else if (weaving.alreadyWoven()) {
-            findings.alreadyWoven(name, attributes, heritage, weaving.report());
-        } else {
-            findings.unwoven(name, attributes, heritage, weaving.report());
-        }
+        new WeaveState(fingerprint(settings), compiled.originals(woven, Set.of()), List.of(), outcome)
+                .write(stateFile());
+        return changes.keySet();
     }
 
-    private static String internalName(String file) {
-        return file.substring(0, file.length() - CLASS.length());
+    private Set<String> mirror(List<String> copied, WovenProject woven, String settings, Outcome outcome)
+            throws IOException {
+        Map<String, Path> files = FileTrees.list(directories.from());
+        for (String each : copied) {
+            if (!files.containsKey(each)) {
+                Files.deleteIfExists(directories.to().resolve(each));
+            }
+        }
+        List<String> copies = List.copyOf(files.keySet());
+        new WeaveState("", Map.of(), copies, outcome).write(stateFile());
+        Set<String> written = new TreeSet<>();
+        for (Map.Entry<String, Path> each : files.entrySet()) {
+            byte[] rewritten = woven.rewritten().get(each.getKey());
+            byte[] content = rewritten != null ? rewritten : Files.readAllBytes(each.getValue());
+            Path target = directories.to().resolve(each.getKey());
+            if (!FileTrees.hasContent(target, content)) {
+                AtomicFile.write(target, content);
+                written.add(each.getKey());
+            }
+        }
+        new WeaveState(fingerprint(settings), Map.of(), copies, outcome).write(stateFile());
+        return written;
+    }
+
+    private static List<String> packages(WovenProject woven) {
+        return woven.guarded().stream()
+                .filter(each -> each.contains("/"))
+                .map(each -> each.substring(0, each.lastIndexOf('/')).replace('/', '.'))
+                .distinct()
+                .toList();
     }
 }

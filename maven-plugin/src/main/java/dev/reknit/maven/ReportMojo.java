@@ -1,13 +1,14 @@
 package dev.reknit.maven;
 
-import dev.reknit.weaver.Weaver;
-import dev.reknit.weaver.check.Problem;
-import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.project.FileTrees;
+import dev.reknit.weaver.project.ProjectInputs;
+import dev.reknit.weaver.project.ProjectWeaver;
+import dev.reknit.weaver.project.WeaveOptions;
+import dev.reknit.weaver.project.WovenProject;
+import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.WeaveReport;
-import dev.reknit.weaver.track.TrackingDecisions;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,25 +65,18 @@ public final class ReportMojo extends AbstractMojo {
         PathParameters parameters = new PathParameters(project.getBasedir());
         WeaveReport report = new WeaveReport();
         List<String> notWoven = new ArrayList<>();
-        try (ClassPath classPath = new ClassPath(elements)) {
-            ClassIndex index = classPath.index();
-            RuleSources ruled = RuleSources.read(
-                    parameters.paths("rules", rules), project.getBasedir().toPath(), classPath);
-            for (Problem each : ruled.problems()) {
-                if (each.severity() == Problem.Severity.ERROR) {
-                    getLog().error(each.line());
-                } else {
-                    getLog().warn(each.line());
-                }
-            }
-            Weaver weaver = Weaver.standard().with(ruled.book().in(index));
-            for (Path each : List.of(
-                    parameters.path("classesDirectory", classesDirectory),
-                    parameters.path("testClassesDirectory", testClassesDirectory))) {
-                if (Files.isDirectory(each)) {
-                    DirectoryPass pass = pass(each, weaver, index);
-                    pass.run().wovenNow().classes().forEach(woven -> notWoven.add(woven.className()));
-                    pass.report().classes().forEach(report::add);
+        WeaveOptions options =
+                new WeaveOptions(List.of(), List.of(), parameters.paths("rules", rules), true, false, false);
+        for (Path each : List.of(
+                parameters.path("classesDirectory", classesDirectory),
+                parameters.path("testClassesDirectory", testClassesDirectory))) {
+            WovenProject woven = ProjectWeaver.weave(
+                    FileTrees.classes(each),
+                    new ProjectInputs(project.getBasedir().toPath(), each, elements, List.of(), false, options));
+            for (ClassReport type : woven.report().classes()) {
+                report.add(type);
+                if (woven.rewritten().containsKey(type.className().replace('.', '/') + ".class")) {
+                    notWoven.add(type.className());
                 }
             }
         }
@@ -90,17 +84,5 @@ public final class ReportMojo extends AbstractMojo {
         if (!notWoven.isEmpty()) {
             getLog().warn("Not woven yet: " + String.join(", ", notWoven) + "; run: mvn process-test-classes");
         }
-    }
-
-    /** A pass whose findings are never applied. */
-    private static DirectoryPass pass(Path directory, Weaver weaver, ClassIndex index) {
-        ClassFilter all = new ClassFilter(List.of(), List.of());
-        return new DirectoryPass(
-                weaver.with(new TrackingDecisions(index, new ProjectClasses(directory, all))),
-                index,
-                new Directories(directory, directory),
-                all,
-                WeaveState.NONE,
-                WeaveState.NONE);
     }
 }

@@ -12,8 +12,7 @@ import org.apache.maven.project.MavenProject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Weaves the project's classes. Wrong annotations fail the build, all of them listed. Only classes that
- * changed since the last build are looked at.
+ * Weaves the project's classes. Wrong annotations fail the build, all of them listed.
  */
 @Mojo(
         name = "weave",

@@ -1,75 +1,99 @@
 package dev.reknit.maven;
 
-import dev.reknit.weaver.check.Problem;
-import java.nio.file.attribute.BasicFileAttributes;
+import dev.reknit.weaver.RuntimePart;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
 
 /**
- * What a build knows of the files it left, so that the next one looks only at those that changed.
+ * The record that a goal leaves for the next build. Its file format is private; an unreadable file counts as absent.
  *
- * @param version the version of Reknit
- * @param configuration everything configured that decides what is woven
- * @param rules the fingerprint of the rules
- * @param owned the classes that checkpointed objects are made of, as one text; empty if there are none
- * @param files by path relative to the directory, with slashes
+ * @param fingerprint the inputs and outputs at the end of the goal; empty if it did not finish
+ * @param originals the compiler's version of each class that was woven in place, by path
+ * @param copies the paths written to a separate output directory
+ * @param outcome the results to repeat when the goal is skipped
  */
-record WeaveState(String version, String configuration, String rules, String owned, Map<String, Entry> files) {
-    /** The state before the first build. */
-    static final WeaveState NONE = new WeaveState("", "", "", "", Map.of());
+record WeaveState(String fingerprint, Map<String, Original> originals, List<String> copies, Outcome outcome) {
+    static final WeaveState NONE =
+            new WeaveState("", Map.of(), List.of(), new Outcome(0, List.of(), RuntimePart.POLICIES, List.of()));
 
-    WeaveState with(String owned, Map<String, Entry> left) {
-        return new WeaveState(version, configuration, rules, owned, left);
-    }
+    private static final int FORMAT = 0x524B5738; // "RKW8"
 
     /**
-     * One file.
+     * An unwoven class file.
      *
-     * @param size in bytes
-     * @param modified nanoseconds since 1970
-     * @param woven whether it is a woven class
-     * @param declares whether it is an interface that declares policies
-     * @param problems what is wrong with its annotations; some are not seen in a woven class any more
-     * @param rules the places of the rules that selected a method in it
-     * @param heritage what it inherits, which may change though the file does not
+     * @param woven the digest of its woven form; while that is being replaced, of the old and the new form
      */
-    record Entry(
-            long size,
-            long modified,
-            boolean woven,
-            boolean declares,
-            List<Problem> problems,
-            Set<String> rules,
-            InheritedAnnotations heritage) {
-        static Entry of(
-                BasicFileAttributes file,
-                boolean woven,
-                boolean declares,
-                List<Problem> problems,
-                Set<String> rules,
-                InheritedAnnotations heritage) {
-            return new Entry(file.size(), modified(file), woven, declares, problems, rules, heritage);
-        }
+    record Original(byte[] content, List<String> woven) {}
 
-        /** The same, of a file that was written since. */
-        Entry writtenAs(BasicFileAttributes file) {
-            return of(file, woven, declares, problems, rules, heritage);
-        }
+    /**
+     * The results of a goal.
+     *
+     * @param classes the number of all classes
+     * @param packages the packages that have woven classes
+     */
+    record Outcome(int classes, List<String> packages, RuntimePart needed, List<String> warnings) {}
 
-        /** Whether a file is as it was left. */
-        boolean isUnchanged(BasicFileAttributes file) {
-            return size == file.size() && modified == modified(file);
+    static WeaveState read(Path file) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file)))) {
+            if (in.readInt() != FORMAT) {
+                return NONE;
+            }
+            String fingerprint = in.readUTF();
+            Map<String, Original> originals = new TreeMap<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                originals.put(in.readUTF(), new Original(in.readNBytes(in.readInt()), readStrings(in)));
+            }
+            return new WeaveState(
+                    fingerprint,
+                    originals,
+                    readStrings(in),
+                    new Outcome(in.readInt(), readStrings(in), RuntimePart.valueOf(in.readUTF()), readStrings(in)));
+        } catch (IOException | IllegalArgumentException absentOrDamaged) {
+            return NONE;
         }
+    }
 
-        /** Whether it belongs in the report. */
-        boolean isReported() {
-            return woven || declares || !problems.isEmpty();
+    void write(Path file) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.writeInt(FORMAT);
+        out.writeUTF(fingerprint);
+        out.writeInt(originals.size());
+        for (Map.Entry<String, Original> each : originals.entrySet()) {
+            out.writeUTF(each.getKey());
+            out.writeInt(each.getValue().content().length);
+            out.write(each.getValue().content());
+            writeStrings(each.getValue().woven(), out);
         }
+        writeStrings(copies, out);
+        out.writeInt(outcome.classes());
+        writeStrings(outcome.packages(), out);
+        out.writeUTF(outcome.needed().name());
+        writeStrings(outcome.warnings(), out);
+        AtomicFile.write(file, bytes.toByteArray());
+    }
 
-        private static long modified(BasicFileAttributes file) {
-            return file.lastModifiedTime().to(TimeUnit.NANOSECONDS);
+    private static List<String> readStrings(DataInputStream in) throws IOException {
+        List<String> strings = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            strings.add(in.readUTF());
+        }
+        return strings;
+    }
+
+    private static void writeStrings(List<String> strings, DataOutputStream out) throws IOException {
+        out.writeInt(strings.size());
+        for (String each : strings) {
+            out.writeUTF(each);
         }
     }
 }

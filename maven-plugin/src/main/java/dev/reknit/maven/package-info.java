@@ -1,6 +1,6 @@
 /**
- * The Maven plugin. Start reading at {@link dev.reknit.maven.AbstractWeaveMojo}, which gathers what
- * Maven knows; {@link dev.reknit.maven.DirectoryPass} goes through a directory of class files.
+ * The Maven plugin. Start reading at {@link dev.reknit.maven.AbstractWeaveMojo}, which collects the settings;
+ * {@link dev.reknit.maven.DirectoryPass} applies the shared engine to a directory of class files.
  */
 @NullMarked
 package dev.reknit.maven;

@@ -11,9 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -180,13 +178,6 @@ final class Carriers {
             return UNKNOWN;
         }
         return new Carrier(List.of(), attributes);
-    }
-
-    /** The defaults of an annotation's attributes as text; empty for another type. */
-    String defaults(ClassModel type) {
-        return (type.access() & Opcodes.ACC_ANNOTATION) != 0
-                ? new TreeMap<>(ClassModelReader.defaults(index.read(type.name()))).toString()
-                : "";
     }
 
     private Carrier read(String descriptor) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -192,29 +191,6 @@ public final class ClassIndex {
         }
         askedBy.keySet().forEach(each -> passOn.put(each, false));
         return false;
-    }
-
-    /**
-     * A digest of what types say that others may have annotations from; the same while they say the same.
-     *
-     * @param kin their internal names
-     */
-    public String passedOn(Set<String> kin) {
-        StringBuilder all = new StringBuilder();
-        Set<String> seen = new HashSet<>();
-        Deque<String> ahead = new ArrayDeque<>(new TreeSet<>(kin));
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
-            ClassModel type = Marks.isOurs(next) || !seen.add(next)
-                    ? null
-                    : annotated(next).orElse(null);
-            if (type != null) {
-                all.append(next).append(type.passedOn()).append(carriers.defaults(type));
-                ahead.addAll(type.kin());
-            }
-        }
-        return all.length() == 0
-                ? ""
-                : all.length() + "-" + Integer.toHexString(all.toString().hashCode());
     }
 
     private @Nullable RawClassFile raw(String name, ClassFiles first) {

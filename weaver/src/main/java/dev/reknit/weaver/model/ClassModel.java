@@ -102,38 +102,6 @@ public record ClassModel(
         return annotated;
     }
 
-    /** What it says that others may have from it, as text that is the same for the same annotations. */
-    String passedOn() {
-        StringBuilder all = new StringBuilder();
-        append(annotations, all);
-        for (MethodModel each : methods) {
-            if (isForHeirs(each)) {
-                append(each.annotations(), all.append(each.name()).append(each.descriptor()));
-            }
-        }
-        return all.toString();
-    }
-
-    /** The mark comes when the class is woven, and is nobody else's. */
-    private static void append(List<AnnotationModel> annotations, StringBuilder to) {
-        for (AnnotationModel each : annotations) {
-            if (!each.descriptor().equals(Marks.WOVEN)) {
-                to.append(each);
-            }
-        }
-    }
-
-    /** The names of the types from which it may have annotations. */
-    List<String> kin() {
-        List<String> kin = supertypes();
-        List<AnnotationModel> borne = new ArrayList<>(annotations);
-        methods.forEach(each -> borne.addAll(each.annotations()));
-        for (AnnotationModel each : borne) {
-            kin.add(each.descriptor().substring(1, each.descriptor().length() - 1));
-        }
-        return kin;
-    }
-
     /** Whether what is said of a method is said of those that implement it, too. */
     boolean isContract(MethodModel method) {
         return isInterface()

@@ -1,4 +1,4 @@
-package dev.reknit.maven;
+package dev.reknit.weaver.project;
 
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.rules.RuleBook;
@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,9 +20,8 @@ import java.util.stream.Stream;
  * @param book the rules; none if a file has an error
  * @param own those of the files that are in the project
  * @param problems what is wrong with the files, and what may be meant otherwise
- * @param fingerprint tells one content of all files from another; empty if there are none
  */
-record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems, String fingerprint) {
+record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems) {
     /**
      * Reads the files.
      *
@@ -34,7 +32,7 @@ record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems, St
         Map<Path, byte[]> contents = new LinkedHashMap<>();
         for (Path each : configured) {
             if (!Files.isRegularFile(each)) {
-                throw new IOException("there is no file " + each + ", which <rules> names");
+                throw new IOException("there is no file " + each + ", which the setting rules names; correct the path");
             }
             contents.put(each.toRealPath(), Files.readAllBytes(each));
         }
@@ -46,7 +44,6 @@ record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems, St
 
         List<RuleFile> files = new ArrayList<>();
         List<RuleFile> own = new ArrayList<>();
-        StringBuilder fingerprint = new StringBuilder();
         Path root = project.toRealPath();
         contents.forEach((place, content) -> {
             String name = name(root, place);
@@ -55,13 +52,11 @@ record RuleSources(RuleBook book, List<RuleFile> own, List<Problem> problems, St
             if (place.startsWith(root)) {
                 own.add(file);
             }
-            fingerprint.append(name).append(' ').append(content.length).append(' ');
-            fingerprint.append(Arrays.hashCode(content)).append(' ');
         });
         List<Problem> problems = files.stream()
                 .flatMap(each -> Stream.concat(each.errors().stream(), each.warnings().stream()))
                 .toList();
-        return new RuleSources(RuleBook.of(files), own, problems, fingerprint.toString());
+        return new RuleSources(RuleBook.of(files), own, problems);
     }
 
     /** Whether a file has an error, so that no rule is applied. */

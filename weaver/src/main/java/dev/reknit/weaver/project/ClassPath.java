@@ -1,4 +1,4 @@
-package dev.reknit.maven;
+package dev.reknit.weaver.project;
 
 import dev.reknit.weaver.model.ClassIndex;
 import java.io.Closeable;
@@ -37,12 +37,13 @@ final class ClassPath implements Closeable {
         this.elements = elements.stream().distinct().filter(Files::exists).toList();
     }
 
-    /** An index of the classes; of use until {@link #close()}. */
-    ClassIndex index() {
+    /** Returns an index that is valid until {@link #close()}. The given files take precedence. */
+    ClassIndex index(Map<String, byte[]> own) {
         return new ClassIndex(new ClassIndex.ClassFiles() {
             @Override
             public byte @Nullable [] read(String name) {
-                return find(name).orElse(null);
+                byte[] classFile = own.get(name + CLASS);
+                return classFile != null ? classFile : find(name).orElse(null);
             }
 
             @Override

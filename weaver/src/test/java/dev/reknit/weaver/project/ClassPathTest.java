@@ -1,4 +1,4 @@
-package dev.reknit.maven;
+package dev.reknit.weaver.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.jar.JarOutputStream;
 import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class ClassPathTest {
     @Test
     void classesOfTheJdk_areFound() throws IOException {
         try (ClassPath classPath = new ClassPath(List.of())) {
-            assertThat(classPath.index().isSubtype("java/util/ArrayList", "java/util/List"))
+            assertThat(classPath.index(Map.of()).isSubtype("java/util/ArrayList", "java/util/List"))
                     .contains(true);
         }
     }

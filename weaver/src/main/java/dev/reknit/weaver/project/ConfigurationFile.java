@@ -1,4 +1,4 @@
-package dev.reknit.maven;
+package dev.reknit.weaver.project;
 
 import dev.reknit.runtime.config.PropertiesFile;
 import dev.reknit.weaver.check.Problem;
@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -16,9 +15,8 @@ import java.util.List;
  *
  * @param settings what it says
  * @param problems what is wrong with it whatever the classes are
- * @param fingerprint tells one content from another; empty if there is no such file
  */
-record ConfigurationFile(Configured settings, List<Problem> problems, String fingerprint) {
+record ConfigurationFile(Configured settings, List<Problem> problems) {
     static final String NAME = "reknit.properties";
 
     /** Reads the file of a directory of classes, if there is one. */
@@ -27,9 +25,8 @@ record ConfigurationFile(Configured settings, List<Problem> problems, String fin
         try {
             content = Files.readAllBytes(classes.resolve(NAME));
         } catch (NoSuchFileException absent) {
-            return new ConfigurationFile(Configured.NONE, List.of(), "");
+            return new ConfigurationFile(Configured.NONE, List.of());
         }
-        String fingerprint = ", " + NAME + " " + content.length + " bytes, hash " + Arrays.hashCode(content);
         try {
             PropertiesFile file = PropertiesFile.read(NAME, content);
             Configured settings = Configured.of(file.settings());
@@ -37,11 +34,11 @@ record ConfigurationFile(Configured settings, List<Problem> problems, String fin
             if (!file.doubt().isEmpty()) {
                 problems.add(Problem.at(NAME, Problem.Severity.WARNING, file.doubt()));
             }
-            return new ConfigurationFile(settings, problems, fingerprint);
+            return new ConfigurationFile(settings, problems);
         } catch (IOException malformed) {
             Problem problem = new Problem(
                     Problem.Severity.ERROR, NAME, "", "file", null, null, String.valueOf(malformed.getMessage()));
-            return new ConfigurationFile(Configured.NONE, List.of(problem), fingerprint);
+            return new ConfigurationFile(Configured.NONE, List.of(problem));
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.reknit.maven;
+package dev.reknit.weaver.project;
 
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.check.Problem;

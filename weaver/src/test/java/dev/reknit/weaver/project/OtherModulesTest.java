@@ -1,4 +1,4 @@
-package dev.reknit.maven;
+package dev.reknit.weaver.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

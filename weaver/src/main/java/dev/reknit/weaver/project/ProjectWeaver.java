@@ -1,0 +1,173 @@
+package dev.reknit.weaver.project;
+
+import dev.reknit.weaver.ModuleDeclaration;
+import dev.reknit.weaver.RuntimePart;
+import dev.reknit.weaver.Weaver;
+import dev.reknit.weaver.Weaving;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.report.ClassReport;
+import dev.reknit.weaver.report.WeaveReport;
+import dev.reknit.weaver.track.Survey;
+import dev.reknit.weaver.track.TrackingDecisions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Weaves all classes of a project together, and writes nothing.
+ *
+ * <p>A woven class depends on many others: its supertypes, the durable classes that contain it, the classes that write
+ * its fields, and the journaled methods that call it. These dependencies are not tracked. Instead, the result is a
+ * function of the compilers' output and the {@link ProjectInputs} alone, so an incremental build equals a clean one.
+ */
+public final class ProjectWeaver {
+    private final SortedMap<String, byte[]> classes;
+    private final ProjectInputs inputs;
+    private final ClassIndex index;
+    private final ClassFilter filter;
+    private final ConfigurationFile configuration;
+    private final RuleSources rules;
+    private final Weaver weaver;
+
+    private final Map<String, byte[]> rewritten = new TreeMap<>();
+    private final Map<String, byte[]> guarded = new TreeMap<>();
+    private final Map<String, RuntimeException> failures = new TreeMap<>();
+    private final Set<String> matchedRules = new TreeSet<>();
+    private final WeaveReport report = new WeaveReport();
+
+    private ProjectWeaver(SortedMap<String, byte[]> classes, ProjectInputs inputs, ClassPath classPath)
+            throws IOException {
+        WeaveOptions options = inputs.options();
+        this.classes = classes;
+        this.inputs = inputs;
+        this.index = classPath.index(classes);
+        this.filter = new ClassFilter(options.includes(), options.excludes());
+        this.configuration = ConfigurationFile.read(inputs.resources());
+        this.rules = RuleSources.read(options.rules(), inputs.folder(), classPath);
+        Weaver plain = Weaver.standard()
+                .with(configuration.settings())
+                .with(rules.book().in(index));
+        this.weaver = options.tracking()
+                ? plain.with(new TrackingDecisions(index, new ProjectClasses(classes.keySet(), filter)))
+                : plain;
+    }
+
+    /** Weaves class files, given by their relative paths. A class that is already woven stays as it is. */
+    public static WovenProject weave(SortedMap<String, byte[]> classes, ProjectInputs inputs) throws IOException {
+        List<Path> elements = new ArrayList<>(List.of(inputs.resources()));
+        elements.addAll(inputs.classPath());
+        try (ClassPath classPath = new ClassPath(elements)) {
+            return new ProjectWeaver(classes, inputs, classPath).run();
+        }
+    }
+
+    private WovenProject run() throws IOException {
+        survey();
+        classes.forEach((file, content) -> {
+            if (filter.matches(file)) {
+                weaveClass(file, content);
+            }
+        });
+        reportSettings();
+        RuntimePart needed = RuntimePart.neededBy(guarded.values());
+        ModuleDeclaration module = declareRuntime(needed);
+        List<RuntimePart> available =
+                Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
+        return new WovenProject(rewritten, guarded.keySet(), needed, available, module, report, failures);
+    }
+
+    /** Finds the classes that checkpointed objects contain. Excluded classes may still write their fields. */
+    private void survey() {
+        Survey survey = weaver.survey(index);
+        if (survey == null) {
+            return;
+        }
+        boolean checkpointed = false;
+        for (Map.Entry<String, byte[]> each : classes.entrySet()) {
+            if (filter.matches(each.getKey())) {
+                checkpointed |= survey.add(each.getValue());
+            } else {
+                survey.addExcluded(each.getValue());
+            }
+        }
+        if (checkpointed) {
+            survey.finish();
+        }
+    }
+
+    private void weaveClass(String file, byte[] content) {
+        String name = FileTrees.internalName(file);
+        if (!weaver.mayConcern(content, index::passesOnAnnotations) && weaver.letPass(name)) {
+            return;
+        }
+        Weaving weaving;
+        try {
+            weaving = weaver.weave(content, index);
+        } catch (RuntimeException failure) {
+            weaver.letPass(name);
+            failures.put(FileTrees.className(file), failure);
+            return;
+        }
+        byte[] woven = weaving.classFile();
+        if (woven != null) {
+            rewritten.put(file, woven);
+            guarded.put(file, woven);
+        } else if (weaving.alreadyWoven()) {
+            guarded.put(file, content);
+        }
+        report.add(weaving.report());
+        matchedRules.addAll(weaving.report().rules());
+    }
+
+    /** Reports the problems of configuration, patterns, rules and other modules, grouped by file. */
+    private void reportSettings() throws IOException {
+        List<Problem> problems = new ArrayList<>(configuration.problems());
+        problems.addAll(configuration.settings().unmatched(index));
+        problems.addAll(rules.problems());
+        if (inputs.main()) {
+            problems.addAll(filter.unmatched());
+            if (!rules.hasErrors()) {
+                problems.addAll(rules.unmatched(matchedRules));
+            }
+        }
+        problems.addAll(OtherModules.unwoven(inputs.otherModules(), index));
+        Map<String, ClassReport> known =
+                report.classes().stream().collect(Collectors.toMap(ClassReport::className, each -> each));
+        problems.stream()
+                .collect(Collectors.groupingBy(each -> each.className().replaceFirst(":\\d+$", "")))
+                .forEach((place, found) -> {
+                    ClassReport before = known.getOrDefault(place, new ClassReport(place, List.of(), List.of()));
+                    report.add(before.withProblems(Stream.concat(before.problems().stream(), found.stream())
+                            .toList()));
+                });
+    }
+
+    /** Makes a module require the runtime, unless it is signed or sealed. Its source may name only the annotations. */
+    private @Nullable ModuleDeclaration declareRuntime(RuntimePart needed) throws IOException {
+        byte[] classFile = classes.get(ModuleDeclaration.FILE);
+        ModuleDeclaration declared = classFile == null || guarded.isEmpty()
+                ? null
+                : ModuleDeclaration.of(classFile).orElse(null);
+        if (declared == null || declared.isSealed() || declared.reads(declared.toRequire(needed)) || isSigned()) {
+            return declared;
+        }
+        ModuleDeclaration changed = declared.requiring(declared.toRequire(needed));
+        rewritten.put(ModuleDeclaration.FILE, changed.classFile());
+        return changed;
+    }
+
+    private boolean isSigned() throws IOException {
+        return FileTrees.list(inputs.resources().resolve("META-INF")).keySet().stream()
+                .anyMatch(each -> each.endsWith(".SF"));
+    }
+}

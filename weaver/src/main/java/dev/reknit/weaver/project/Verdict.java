@@ -1,0 +1,96 @@
+package dev.reknit.weaver.project;
+
+import dev.reknit.weaver.ModuleDeclaration;
+import dev.reknit.weaver.RuntimePart;
+import dev.reknit.weaver.check.Problem;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Logs all problems of a project, then decides whether the build continues. For one use. */
+final class Verdict {
+    private final WovenProject project;
+    private final WeaveOptions options;
+    private final BuildTool tool;
+    private final List<String> obstacles = new ArrayList<>();
+    private final List<String> warned = new ArrayList<>();
+
+    Verdict(WovenProject project, WeaveOptions options, BuildTool tool) {
+        this.project = project;
+        this.options = options;
+        this.tool = tool;
+    }
+
+    /** See {@link WovenProject#check}. */
+    List<String> check() throws WeaveFailedException {
+        checkRuntime();
+        List<Problem> errors = project.report().problems(Problem.Severity.ERROR);
+        List<Problem> warnings = project.report().problems(Problem.Severity.WARNING);
+        warnings.forEach(each -> log(options.failOnWarning(), each.line()));
+        errors.forEach(each -> log(options.failOnError(), each.line()));
+        project.failures().forEach((name, cause) -> {
+            String line = name + " cannot be woven: " + cause;
+            log(options.failOnError(), line);
+            tool.debug(line, cause);
+        });
+        if (options.failOnError()) {
+            obstacle(errors, project.failures().size(), "error", "");
+        }
+        if (options.failOnWarning()) {
+            obstacle(warnings, 0, "warning", ", with failOnWarning");
+        }
+        if (!obstacles.isEmpty()) {
+            throw new WeaveFailedException(obstacles);
+        }
+        return List.copyOf(warned);
+    }
+
+    private void checkRuntime() {
+        RuntimePart needed = project.needed();
+        List<RuntimePart> available = project.available();
+        if (!project.rewritten().isEmpty() && !available.contains(needed)) {
+            // A project that has chosen one part is advised to add another part, not the whole.
+            String missing = (available.isEmpty() ? RuntimePart.ALL : needed).artifact();
+            obstacles.add("woven classes call " + missing + ", which is not on the class path of this project; "
+                    + tool.howToAdd(missing));
+        }
+        ModuleDeclaration module = project.module();
+        if (module != null) {
+            checkModule(module, needed, available.contains(RuntimePart.ALL) ? RuntimePart.ALL : needed);
+        }
+    }
+
+    private void checkModule(ModuleDeclaration module, RuntimePart needed, RuntimePart named) {
+        if (!module.reads(needed)) {
+            obstacles.add("module " + module.name() + " has woven classes, which call " + named.artifact()
+                    + ", but does not read it, and is signed or sealed; add to its module-info.java: requires "
+                    + named.module() + ";");
+        }
+        project.report().classes().stream()
+                .filter(each -> each.durable() != null)
+                .map(each -> each.className().substring(0, each.className().lastIndexOf('.')))
+                .distinct()
+                .filter(each -> !module.opens(each))
+                .forEach(each -> obstacles.add("module " + module.name() + " has durable objects in package " + each
+                        + ", which Reknit cannot read; add to its module-info.java: opens " + each + " to "
+                        + (module.reads(needed) ? module.openTo() : named.module()) + ";"));
+    }
+
+    private void log(boolean fails, String line) {
+        if (fails) {
+            tool.error(line);
+        } else {
+            warned.add(line);
+            tool.warn(line);
+        }
+    }
+
+    private void obstacle(List<Problem> problems, int failures, String kind, String why) {
+        int number = problems.size() + failures;
+        if (number > 0) {
+            long classes = failures
+                    + problems.stream().map(Problem::className).distinct().count();
+            obstacles.add(WovenProject.count(number, kind, kind + "s") + " in " + WovenProject.classes(classes)
+                    + ", listed above" + why);
+        }
+    }
+}

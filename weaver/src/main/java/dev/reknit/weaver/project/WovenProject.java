@@ -1,0 +1,69 @@
+package dev.reknit.weaver.project;
+
+import dev.reknit.weaver.ModuleDeclaration;
+import dev.reknit.weaver.RuntimePart;
+import dev.reknit.weaver.report.WeaveReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of weaving a project, in memory. Call {@link #check} before writing it.
+ *
+ * @param rewritten the class files that weaving changed, by path
+ * @param guarded the paths of the woven classes, including those that were woven before
+ * @param needed the part of the runtime that these call
+ * @param available the parts of the runtime on the class path
+ * @param module the module declaration after weaving; null if there is none, or no woven class
+ * @param failures the classes that could not be processed, by name
+ */
+public record WovenProject(
+        Map<String, byte[]> rewritten,
+        Set<String> guarded,
+        RuntimePart needed,
+        List<RuntimePart> available,
+        @Nullable ModuleDeclaration module,
+        WeaveReport report,
+        Map<String, RuntimeException> failures) {
+
+    /**
+     * Logs all problems.
+     *
+     * @return the lines that were logged as warnings
+     * @throws WeaveFailedException if a problem fails the build
+     */
+    public List<String> check(WeaveOptions options, BuildTool tool) throws WeaveFailedException {
+        return new Verdict(this, options, tool).check();
+    }
+
+    /** Describes a build that read a number of classes and wrote the given files. */
+    public String summary(int read, Set<String> written) {
+        Set<String> names = written.stream()
+                .filter(rewritten::containsKey)
+                .map(FileTrees::className)
+                .collect(Collectors.toSet());
+        WeaveReport now = new WeaveReport();
+        report.classes().stream()
+                .filter(each -> names.contains(each.className()))
+                .forEach(now::add);
+        WeaveReport.Totals woven = now.totals();
+        String members = count(woven.methods(), "method", "methods")
+                + (woven.fields() > 0 ? " and " + count(woven.fields(), "field", "fields") : "");
+        return "Reknit: "
+                + (woven.classes() == 0
+                        ? "nothing new to weave"
+                        : members + " in " + classes(woven.classes()) + " woven")
+                + ", " + classes(read) + " looked at"
+                + (guarded.size() == woven.classes() ? "" : ", " + classes(guarded.size()) + " guarded in all");
+    }
+
+    static String classes(long number) {
+        return count(number, "class", "classes");
+    }
+
+    static String count(long number, String one, String many) {
+        return number + " " + (number == 1 ? one : many);
+    }
+}
