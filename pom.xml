@@ -31,6 +31,8 @@
         <module>agent</module>
         <module>cli</module>
         <module>maven-plugin</module>
+        <module>gradle-plugin</module>
+        <module>gradle-plugin/marker</module>
         <module>extensions</module>
         <module>distribution</module>
         <!-- Not published, but Maven resolves it as a test dependency of reknit-jdbc even when tests are skipped. -->
@@ -154,6 +156,11 @@
             <dependency>
                 <groupId>dev.reknit</groupId>
                 <artifactId>reknit-jdbc</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-kotlin</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
@@ -664,6 +671,7 @@
                 <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
             </properties>
             <modules>
+                <module>scenarios/builds</module>
                 <module>scenarios/spring-boot</module>
                 <module>scenarios/spring-boot-3</module>
                 <module>stress</module>

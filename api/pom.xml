@@ -64,6 +64,11 @@
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>
+            <artifactId>reknit-kotlin</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
             <artifactId>reknit-s3</artifactId>
             <version>${project.version}</version>
         </dependency>

@@ -80,6 +80,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.reknit</groupId>
+                <artifactId>reknit-kotlin</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
                 <artifactId>reknit-reactor</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -149,6 +154,11 @@
                 <artifactId>reknit-distribution</artifactId>
                 <version>${project.version}</version>
                 <type>zip</type>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
+                <artifactId>reknit-gradle-plugin</artifactId>
+                <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>dev.reknit</groupId>

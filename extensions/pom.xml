@@ -17,6 +17,7 @@
         <module>bucket4j</module>
         <module>cluster</module>
         <module>jdbc</module>
+        <module>kotlin</module>
         <module>micrometer</module>
         <module>reactor</module>
         <module>opentelemetry</module>

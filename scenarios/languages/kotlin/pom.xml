@@ -26,12 +26,16 @@
         </dependency>
         <dependency>
             <groupId>org.jetbrains.kotlinx</groupId>
-            <artifactId>kotlinx-coroutines-core</artifactId>
+            <artifactId>kotlinx-coroutines-core-jvm</artifactId>
             <version>${kotlinx-coroutines.version}</version>
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-kotlin</artifactId>
         </dependency>
     </dependencies>
 

@@ -97,7 +97,8 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         String skipped = tracking == null ? null : tracking.skipped();
         if (skipped != null) {
             throw failure("Reknit must weave all classes together, but this incremental build skips " + skipped
-                    + ". With Gradle, set 'incrementalResolver = null' as in docs/gradle.md, and run 'gradle clean'."
+                    + ". With Gradle, use the plugin dev.reknit or set 'incrementalResolver ="
+                    + " null', and run 'gradle clean'."
                     + " With Maven, run 'mvn clean', or use reknit-maven-plugin.");
         }
         return missingIn(type) != null || mentionsReknit(type) || concerns(type.getInternalName());

@@ -106,12 +106,11 @@ class RefusalsTest {
     }
 
     @Test
-    void suspendFunction_isRefused() {
+    void suspendFunctionWithoutTheExtension_isRefused() {
         byte[] suspending = kotlin("java/lang/Object", "load", "(ILkotlin/coroutines/Continuation;)Ljava/lang/Object;");
         assertThat(lines(Weaver.standard().weave(suspending, index())))
-                .containsExactly(
-                        "Suspending.load(int,Continuation): @Retry: a suspend function runs in several steps and"
-                                + " cannot be retried as one call; annotate a function that does not suspend");
+                .containsExactly("Suspending.load(int,Continuation): @Retry: a suspend function needs an extension;"
+                        + " add the dependency dev.reknit:reknit-kotlin");
     }
 
     /** A rule for all methods finds it. */
@@ -122,9 +121,8 @@ class RefusalsTest {
                 "invokeSuspend",
                 "(Ljava/lang/Object;)Ljava/lang/Object;");
         assertThat(lines(Weaver.standard().weave(coroutine, index())))
-                .containsExactly(
-                        "Suspending.invokeSuspend(Object): @Retry: a suspend function runs in several steps and"
-                                + " cannot be retried as one call; annotate a function that does not suspend");
+                .containsExactly("Suspending.invokeSuspend(Object): @Retry: it is part of a coroutine's state machine;"
+                        + " annotate a named suspend function");
     }
 
     private static byte[] kotlin(String superclass, String name, String descriptor) {

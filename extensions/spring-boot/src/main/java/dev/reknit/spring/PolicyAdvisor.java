@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.SuspendFunction;
 import dev.reknit.spring.ReknitProperties.Transactions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -146,6 +147,12 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
             boolean async = (Future.class.isAssignableFrom(method.getReturnType())
                             || method.getReturnType() == CompletionStage.class)
                     && others.stream().anyMatch(AsyncExecutionInterceptor.class::isInstance);
+            if (transactional && declared.isWoven() && SuspendFunction.isSuspend(method)) {
+                throw new IllegalStateException(target.getName() + "." + method.getName()
+                        + " is a suspend function with policies and @Transactional, so all attempts"
+                        + " would share one transaction; use a TransactionalOperator in its body, or move"
+                        + " the policies to its caller");
+            }
             if ((transactional || async)
                     && !declared.isWoven()
                     && WeavingCheck.isByAspectJ(method.getDeclaringClass())

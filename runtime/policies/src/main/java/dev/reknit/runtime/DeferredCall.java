@@ -27,6 +27,14 @@ record DeferredCall(
     }
 
     private @Nullable Object answer() {
+        if (kind instanceof SuspendFunction function) {
+            if (body != null) {
+                throw new IllegalStateException(way.method().site()
+                        + " is a suspend function, which a proxy cannot guard; move its policies to a"
+                        + " function with a body that calls it");
+            }
+            return function.calledWith(arguments).defer(this);
+        }
         try {
             return defer(kind);
         } catch (Exception | LinkageError broken) {

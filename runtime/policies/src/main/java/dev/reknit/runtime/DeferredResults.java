@@ -19,6 +19,9 @@ final class DeferredResults {
 
     /** What there is for the result of a method; null if its work is done when it returns, or nobody knows more. */
     static @Nullable DeferredResult<?> of(Method method) {
+        if (isSuspend(method)) {
+            return SuspendFunction.of(method);
+        }
         Class<?> type = method.getReturnType();
         if (type == CompletionStage.class || type == CompletableFuture.class || type == Future.class) {
             return null;
@@ -31,6 +34,14 @@ final class DeferredResults {
             }
         }
         return FutureInterface.isAnswered(type) ? new FutureInterface(type) : null;
+    }
+
+    /** Recognizes a Kotlin suspend function without loading any class for it. */
+    static boolean isSuspend(Method method) {
+        int last = method.getParameterCount() - 1;
+        return method.getReturnType() == Object.class
+                && last >= 0
+                && method.getParameterTypes()[last].getName().equals(SuspendFunction.CONTINUATION);
     }
 
     /** Types of the platform that hold what they have. */

@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class FallbackMethods {
     private final GuardedMethod guarded;
     private final Class<?>[] parameters;
+    private final boolean suspends;
 
     private FallbackMethods(GuardedMethod guarded) {
         this.guarded = guarded;
-        this.parameters = guarded.method().getParameterTypes();
+        this.suspends = guarded.deferred() instanceof SuspendFunction;
+        this.parameters = inSource(guarded.method(), guarded.method().getParameterTypes());
     }
 
     /** See {@link Guarded#answers}. */
@@ -32,7 +34,8 @@ final class FallbackMethods {
         List<Answer> found = new ArrayList<>();
         List<Answer> last = new ArrayList<>();
         for (Method each : guarded.named(name)) {
-            Class<?>[] takes = Supertypes.parameters(each, guarded.method().getDeclaringClass());
+            Class<?>[] takes =
+                    inSource(each, Supertypes.parameters(each, guarded.method().getDeclaringClass()));
             boolean takesAll = takes.length >= parameters.length
                     && Arrays.equals(Arrays.copyOf(takes, parameters.length), parameters);
             if (takesAll && takes.length == parameters.length) {
@@ -64,7 +67,24 @@ final class FallbackMethods {
             throw new IllegalArgumentException(attribute + " = \"" + fallback.getName() + "\" on " + guarded.site()
                     + ": must be static, since the method is");
         }
-        return guarded.invoker(fallback);
+        Invoker direct = guarded.invoker(fallback);
+        return suspends ? withContinuationLast(direct, DeferredResults.isSuspend(fallback)) : direct;
+    }
+
+    private Class<?>[] inSource(Method method, Class<?>[] compiled) {
+        return suspends && DeferredResults.isSuspend(method) ? Arrays.copyOf(compiled, compiled.length - 1) : compiled;
+    }
+
+    /** Moves the caller's continuation behind the failure, or drops it for a fallback that does not suspend. */
+    private Invoker withContinuationLast(Invoker fallback, boolean takesContinuation) {
+        return (self, given) -> {
+            List<@Nullable Object> arguments = new ArrayList<>(Arrays.asList(given));
+            Object continuation = arguments.remove(parameters.length);
+            if (takesContinuation) {
+                arguments.add(continuation);
+            }
+            return fallback.invoke(self, arguments.toArray());
+        };
     }
 
     /** Calls a fallback method that has no parameter for the failure. */

@@ -33,6 +33,9 @@ public final class GivenUp {
     /** Stands for the call in stages; null if it gave none. */
     private final @Nullable Object origin;
 
+    /** The attempt of a suspend function within which the call was made, if any. */
+    private final WeakReference<@Nullable SuspendedCall> coroutine;
+
     /** Whether frames of a call further out are on the stack; else it counts while the stage is completed. */
     private final boolean within;
 
@@ -43,6 +46,7 @@ public final class GivenUp {
         this.failure = new WeakReference<>(failure);
         this.self = System.identityHashCode(run.self());
         this.origin = run.origin();
+        this.coroutine = new WeakReference<>(SuspendedCall.around(run));
         this.policy = policy;
         this.thread = Thread.currentThread().getId();
         this.within = within;
@@ -59,7 +63,7 @@ public final class GivenUp {
             return;
         }
         boolean within = isWithinAnother(self);
-        if (within || run.method().asynchronous()) {
+        if (within || run.method().asynchronous() || SuspendedCall.around(run) != null) {
             KNOWN.set(place(failure), new GivenUp(failure, run, policy, within));
         }
     }
@@ -82,13 +86,21 @@ public final class GivenUp {
                     && known.failure.get() == next
                     && known.self == System.identityHashCode(run.self())
                     && known.policy == policy
-                    && (next != failure || known.isHeardOfHere() || run.follows(known.origin))) {
+                    && (next != failure
+                            || known.isHeardOfHere()
+                            || run.follows(known.origin)
+                            || known.isInCoroutineOf(run))) {
                 KNOWN.compareAndSet(place, known, null);
                 return true;
             }
             next = next.getCause();
         }
         return false;
+    }
+
+    private boolean isInCoroutineOf(Run run) {
+        SuspendedCall attempt = coroutine.get();
+        return attempt != null && attempt.isWithin(run);
     }
 
     private boolean isHeardOfHere() {

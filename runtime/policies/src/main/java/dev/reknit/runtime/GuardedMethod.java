@@ -12,6 +12,7 @@ import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.input.ReadOnce;
+import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -65,6 +66,10 @@ public final class GuardedMethod implements Guarded {
         this.keyParameter = findKey(method);
         this.declared = Declared.of(method, lookup.lookupClass());
         this.deferred = deferred;
+        if (deferred == null && DeferredResults.isSuspend(method) && declared.isWoven()) {
+            throw new IncompleteRuntimeException(
+                    site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
+        }
         this.readsOnce = ReadOnce.isAnyReadOnce(method.getParameterTypes());
     }
 
@@ -197,6 +202,11 @@ public final class GuardedMethod implements Guarded {
     }
 
     @Override
+    public @Nullable Object[] inputs(@Nullable Object[] arguments) {
+        return deferred instanceof SuspendFunction ? Arrays.copyOf(arguments, arguments.length - 1) : arguments;
+    }
+
+    @Override
     public boolean readsOnce() {
         return readsOnce;
     }
@@ -285,7 +295,10 @@ public final class GuardedMethod implements Guarded {
     /** An invoker of one of {@link #named}. */
     Invoker invoker(Method target) {
         try {
-            return Invoker.of(lookup, target);
+            Invoker direct = Invoker.of(lookup, target);
+            return deferred instanceof SuspendFunction function
+                    ? function.invoker(target.getName().startsWith(BODY_PREFIX) ? method : target, direct)
+                    : direct;
         } catch (IllegalAccessException denied) {
             throw new IllegalStateException(
                     target + " cannot be called; " + OpenPackages.cure(target.getDeclaringClass()), denied);
@@ -418,6 +431,9 @@ public final class GuardedMethod implements Guarded {
     static Class<?> valueType(Method method, boolean asynchronous) {
         if (!asynchronous) {
             return boxed(method.getReturnType());
+        }
+        if (DeferredResults.isSuspend(method)) {
+            return SuspendFunction.valueType(method);
         }
         Type value = method.getGenericReturnType() instanceof ParameterizedType stage
                 ? stage.getActualTypeArguments()[0]

@@ -87,6 +87,10 @@ public final class PooledMethod implements Guarded {
 
     /** Returns the {@linkplain #deferred deferred} result, which makes a new call each time its work is requested. */
     public Object defer(Supplier<Call> calls) {
+        if (deferred instanceof SuspendFunction function) {
+            Call only = calls.get();
+            return defer(function.calledWith(only.arguments()), () -> only);
+        }
         return defer(Objects.requireNonNull(deferred), calls);
     }
 

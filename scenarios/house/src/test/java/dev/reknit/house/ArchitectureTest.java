@@ -31,6 +31,8 @@ class ArchitectureTest {
             "weaver",
             "agent",
             "maven-plugin",
+            "gradle-plugin",
+            "extensions/kotlin",
             "cli",
             "extensions/aspectj",
             "extensions/cluster",
@@ -228,7 +230,7 @@ class ArchitectureTest {
 
     @Test
     void waysIn_doNotKnowEachOther() {
-        slices().matching("dev.reknit.(agent|maven|testkit|cli|aspectj|cluster|jdbc)..")
+        slices().matching("dev.reknit.(agent|maven|gradle|kotlin|testkit|cli|aspectj|cluster|jdbc)..")
                 .should()
                 .notDependOnEachOther()
                 .check(HOUSE);

@@ -48,6 +48,9 @@ public final class DeferredWork {
 
     /** Whether the work of a method's results is guarded though it is done later. */
     public static boolean isGuarded(MethodModel method, ClassIndex index) {
+        if (method.isSuspend()) {
+            return index.find("dev/reknit/kotlin/KotlinCoroutines").isPresent();
+        }
         Type result = method.result();
         return result.getSort() == Type.OBJECT
                 && !method.isAsynchronous()
@@ -87,11 +90,12 @@ public final class DeferredWork {
                             || each.isAsynchronous()
                     ? ""
                     : cure(result.getInternalName(), at.types());
-            if (each.descriptor().contains("Lkotlin/coroutines/Continuation;)")) {
+            if (each.isSuspend() && !each.isStatic() && !isGuarded(each, at.index())) {
                 problems.warning(
                         WeaveCode.METHOD_DEFERS_WORK,
                         at,
-                        "does not fail over once " + each.name() + " has suspended; return a CompletionStage");
+                        "does not fail over once " + each.name()
+                                + " has suspended; add the dependency dev.reknit:reknit-kotlin");
             } else if (!cure.isEmpty() && !isGuarded(each, at.index())) {
                 problems.warning(
                         WeaveCode.METHOD_DEFERS_WORK,

@@ -51,10 +51,10 @@ final class FallbackHandlers {
         MethodModel method = subject.guarded();
         TypeUse given =
                 types.argument(new TypeUse.Named(handler.getInternalName(), List.of()), "dev/reknit/FallbackHandler");
-        TypeUse result = Signatures.result(method);
+        TypeUse result = Signatures.sourceResult(method);
         // A handler of Object says that it answers for methods of many kinds.
         boolean open = given instanceof TypeUse.Named named && named.name().equals("java/lang/Object");
-        boolean fits = method.result().equals(Type.VOID_TYPE) || open || answers(types, method, given);
+        boolean fits = Signatures.hasNoResult(method) || open || answers(types, method, given);
         if (!fits) {
             problems.error(
                     subject,
@@ -71,6 +71,6 @@ final class FallbackHandlers {
                 ? !(given instanceof TypeUse.Named stage)
                         || types.mayBe(stage.name(), "java/util/concurrent/CompletionStage")
                         || (method.returnsFuture() && types.mayBe(stage.name(), "java/util/concurrent/Future"))
-                : types.returns(Signatures.result(method), given);
+                : types.returns(Signatures.sourceResult(method), given);
     }
 }

@@ -67,13 +67,19 @@ final class FallbackMethods {
 
     /** Whether one method takes the parameters of another, and then at most the failure. */
     private boolean takes(MethodModel fallback, MethodModel method) {
-        Type[] wanted = method.parameters();
-        Type[] taken = fallback.parameters();
+        Type[] wanted = parameters(method);
+        Type[] taken = parameters(fallback);
         boolean withFailure = taken.length == wanted.length + 1
                 && taken[wanted.length].getSort() == Type.OBJECT
                 && types.mayBe(taken[wanted.length].getInternalName(), THROWABLE.getInternalName());
         return (withFailure || taken.length == wanted.length)
                 && Arrays.equals(Arrays.copyOf(taken, wanted.length), wanted);
+    }
+
+    /** The fallback of a suspend function may suspend or not, so continuations do not count. */
+    private Type[] parameters(MethodModel method) {
+        Type[] all = method.parameters();
+        return at.guarded().isSuspend() && method.isSuspend() ? Arrays.copyOf(all, all.length - 1) : all;
     }
 
     private void check(MethodModel fallback) {
@@ -89,8 +95,8 @@ final class FallbackMethods {
             return;
         }
         StandIn.check(at, problems, ATTRIBUTE, fallback);
-        Type[] taken = fallback.parameters();
-        if (taken.length > method.parameters().length) {
+        Type[] taken = parameters(fallback);
+        if (taken.length > parameters(method).length) {
             Type failure = taken[taken.length - 1];
             if (!failures.mayApplyTo(failure.getInternalName())) {
                 error(
@@ -105,17 +111,17 @@ final class FallbackMethods {
 
     /** A method without a failure among its parameters answers for all. */
     private void warnOfNamesakes(List<MethodModel> fallbacks) {
-        int failure = at.guarded().parameters().length;
+        int failure = parameters(at.guarded()).length;
         List<Type> taken = new ArrayList<>();
         for (MethodModel each : fallbacks) {
-            taken.add(each.parameters().length > failure ? each.parameters()[failure] : THROWABLE);
+            taken.add(parameters(each).length > failure ? parameters(each)[failure] : THROWABLE);
         }
         Namesakes.warnOfParameters(failures, at, problems, taken);
     }
 
     private String allowed() {
         MethodModel method = at.guarded();
-        Type[] parameters = method.parameters();
+        Type[] parameters = parameters(method);
         Type[] withFailure = Arrays.copyOf(parameters, parameters.length + 1);
         withFailure[parameters.length] = THROWABLE;
         return Display.signature(method.isStatic(), method.result(), name, parameters) + ", "

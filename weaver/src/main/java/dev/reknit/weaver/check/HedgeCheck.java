@@ -42,7 +42,7 @@ final class HedgeCheck implements Check {
                     "cannot be combined with synchronized: the second attempt would only begin when the"
                             + " first has ended; lock what must be exclusive inside the method");
         }
-        if (!method.isAsynchronous()) {
+        if (!method.isAsynchronous() && !method.isSuspend()) {
             SharedChannels.readBy(subject)
                     .ifPresent(field -> problems.warning(
                             subject,

@@ -2,7 +2,6 @@ package dev.reknit.weaver.check;
 
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.lock.LockNumbers;
-import net.bytebuddy.jar.asm.Type;
 
 /** The rules of {@link dev.reknit.LeaderOnly}. */
 final class LeaderOnlyCheck implements Check {
@@ -12,7 +11,7 @@ final class LeaderOnlyCheck implements Check {
                 .violations(subject.annotation().number("minHold"))) {
             problems.error(subject.declaration(), each);
         }
-        if (subject.guarded().result().getSort() != Type.VOID) {
+        if (!Signatures.hasNoResult(subject.guarded())) {
             problems.error(
                     subject,
                     "is for methods without a result, since calls are skipped unless this process is the"

@@ -105,10 +105,13 @@ final class RetryCheck implements Check {
         if (!written.isEmpty()) {
             problems.warning(
                     subject,
-                    "writes " + String.join(", ", written) + ", and a retry sees the writes of the failed attempt; "
-                            + (method.isAsynchronous()
-                                    ? "write when the stage has succeeded, or mark what is not state @Ephemeral"
-                                    : "add @Checkpointed, or mark what is not state @Ephemeral"));
+                    "writes " + String.join(", ", written)
+                            + ", and a retry sees the writes of the failed attempt; "
+                            + (method.isSuspend()
+                                    ? "write after the last step that can fail, or mark the field @Ephemeral"
+                                    : method.isAsynchronous()
+                                            ? "write when the stage has succeeded, or mark what is not state @Ephemeral"
+                                            : "add @Checkpointed, or mark what is not state @Ephemeral"));
         }
     }
 }

@@ -21,6 +21,7 @@ final class Signatures {
     private final String text;
     private int at;
     private int depth;
+    private boolean keepsLowerBounds;
 
     private Signatures(String text) {
         this.text = text;
@@ -74,6 +75,32 @@ final class Signatures {
     static TypeUse result(MethodModel method) {
         String signature = method.signature();
         return type(signature == null ? null : signature.substring(signature.indexOf(')') + 1), method.result());
+    }
+
+    /** Returns the result type in the source. A suspend function has it in {@code Continuation<? super T>}. */
+    static TypeUse sourceResult(MethodModel method) {
+        if (!method.isSuspend()) {
+            return result(method);
+        }
+        try {
+            Signatures reader = new Signatures(method.signature() == null ? method.descriptor() : method.signature());
+            reader.keepsLowerBounds = true;
+            List<TypeUse> all = reader.parameters();
+            return all.get(all.size() - 1) instanceof TypeUse.Named last
+                            && !last.arguments().isEmpty()
+                    ? last.arguments().get(0)
+                    : TypeUse.UNKNOWN;
+        } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
+            return TypeUse.UNKNOWN;
+        }
+    }
+
+    /** Returns whether a method is {@code void}, or a suspend function that returns {@code Unit}. */
+    static boolean hasNoResult(MethodModel method) {
+        return method.result().getSort() == Type.VOID
+                || (method.isSuspend()
+                        && sourceResult(method) instanceof TypeUse.Named named
+                        && named.name().equals("kotlin/Unit"));
     }
 
     static List<TypeUse> parameters(MethodModel method) {
@@ -207,8 +234,8 @@ final class Signatures {
                 }
                 case '-' -> {
                     at++;
-                    type();
-                    arguments.add(TypeUse.UNKNOWN);
+                    TypeUse bound = type();
+                    arguments.add(keepsLowerBounds && depth == 1 ? bound : TypeUse.UNKNOWN);
                 }
                 default -> arguments.add(type());
             }

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check;
 
 import dev.reknit.weaver.model.MethodModel;
+import net.bytebuddy.jar.asm.Type;
 
 /** The rules for a method that answers in place of another. */
 final class StandIn {
@@ -11,11 +12,12 @@ final class StandIn {
 
     /** What the result of a method is in the end: of a stage, its value. */
     static TypeUse value(MethodModel method, Types types) {
-        TypeUse result = Signatures.result(method);
+        TypeUse result = Signatures.sourceResult(method);
         if (method.isAsynchronous()) {
             return types.argument(result, method.returnsFuture() ? FUTURE : STAGE);
         }
-        return result instanceof TypeUse.Named named
+        return !method.isSuspend()
+                        && result instanceof TypeUse.Named named
                         && !named.arguments().isEmpty()
                         && DeferredWork.isGuarded(method, types.index())
                 ? named.arguments().get(0)
@@ -30,9 +32,9 @@ final class StandIn {
                     at,
                     attribute,
                     other.name(),
-                    Signatures.result(method).display(),
-                    other.display() + " returns " + Signatures.result(other).display() + ", not what "
-                            + method.display() + " returns");
+                    Signatures.sourceResult(method).display(),
+                    other.display() + " returns "
+                            + Signatures.sourceResult(other).display() + ", not what " + method.display() + " returns");
         }
         if (method.isStatic() && !other.isStatic()) {
             problems.error(
@@ -45,9 +47,14 @@ final class StandIn {
     }
 
     private static boolean fits(Types types, MethodModel method, MethodModel other) {
-        TypeUse given = Signatures.result(other);
+        TypeUse given = Signatures.sourceResult(other);
+        if (method.isSuspend()) {
+            return other.result().getSort() == Type.VOID
+                    ? Signatures.hasNoResult(method)
+                    : types.returns(value(method, types), Types.boxed(given));
+        }
         if (!method.isAsynchronous()) {
-            return types.returns(Signatures.result(method), given);
+            return types.returns(Signatures.sourceResult(method), given);
         }
         // The caller gets a stage of Reknit's own, so any stage will do, and in the place of a future any of either.
         return given instanceof TypeUse.Named result

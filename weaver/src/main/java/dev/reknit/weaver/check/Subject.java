@@ -59,6 +59,7 @@ public record Subject(
     /** Whether the state that a failed attempt leaves is restored. */
     boolean isCheckpointed() {
         return method != null
+                && !method.isSuspend()
                 && (method.annotation(CHECKPOINTED).isPresent()
                         || method.annotation(JOURNALED).isPresent()
                         || method.annotation(AtomicCheck.ANNOTATION).isPresent()

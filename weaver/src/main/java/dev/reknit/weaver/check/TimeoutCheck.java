@@ -25,7 +25,7 @@ final class TimeoutCheck implements Check {
             warnOfNoLimit(subject.declaration(), problems);
         } else if (!timeout.constant("mode").equals("INTERRUPT")) {
             checkOtherThread(subject, problems);
-        } else if (!subject.guarded().isAsynchronous()) {
+        } else if (!subject.guarded().isAsynchronous() && !subject.guarded().isSuspend()) {
             SharedChannels.readBy(subject)
                     .ifPresent(field -> problems.warning(
                             subject,
@@ -51,7 +51,7 @@ final class TimeoutCheck implements Check {
     private static void checkOtherThread(Subject subject, Problems problems) {
         MethodModel method = subject.guarded();
         Object found = subject.annotation().value("mode");
-        if (method.isAsynchronous()) {
+        if (method.isAsynchronous() || method.isSuspend()) {
             if (subject.annotation().constant("mode").equals("ABANDON")) {
                 problems.warning(
                         subject,

@@ -111,6 +111,12 @@ public record MethodModel(
                 || returnsFuture();
     }
 
+    /** Returns whether it is a Kotlin suspend function, whose last parameter is the caller's continuation. */
+    public boolean isSuspend() {
+        return descriptor.endsWith("Lkotlin/coroutines/Continuation;)Ljava/lang/Object;")
+                && !descriptor.endsWith("[Lkotlin/coroutines/Continuation;)Ljava/lang/Object;");
+    }
+
     /** Whether it returns a future that says by itself nothing when it completes. */
     public boolean returnsFuture() {
         return descriptor.endsWith(")Ljava/util/concurrent/Future;");

@@ -288,9 +288,13 @@ public final class ClassRewriter extends ClassVisitor {
         } else {
             WrittenGuards.write(method, body);
         }
-        return new SplitMethod(visible, body, model.isStatic(), model.parameters()) {
+        Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
+        return new SplitMethod(visible, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
             @Override
             Emitter writeReplacement(MethodVisitor code) {
+                if (resumption != null) {
+                    resumption.write(emitter(method, code), model, inner);
+                }
                 return method.hasAttempts()
                         ? writeAttempts(method, code, inner)
                         : writeState(method, code, bodyName, locked);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Methods that cannot be woven, whatever the annotation says, and why. */
 final class Refusals {
-    private static final String CONTINUATION = "Lkotlin/coroutines/Continuation;)";
+    private static final String RESTRICTED = "Lkotlin/coroutines/RestrictsSuspension;";
+    private static final String COLLECTOR = "kotlinx/coroutines/flow/FlowCollector";
     private static final String COROUTINES = "kotlin/coroutines/jvm/internal/";
 
     /** Of the JDK; in the class files of others it says nothing. */
@@ -38,9 +39,15 @@ final class Refusals {
                     "it is caller-sensitive, and would see its own class as the caller; guard the method that"
                             + " calls it");
         }
-        if (method.descriptor().contains(CONTINUATION) || isPieceOfSuspend(type, method)) {
-            return Optional.of("a suspend function runs in several steps and cannot be retried as one call; annotate a"
-                    + " function that does not suspend");
+        if (isPieceOfSuspend(type, method)) {
+            return Optional.of("it is part of a coroutine's state machine; annotate a named suspend function");
+        }
+        if (method.isSuspend() && !DeferredWork.isGuarded(method, index)) {
+            return Optional.of("a suspend function needs an extension; add the dependency dev.reknit:reknit-kotlin");
+        }
+        if (method.isSuspend() && isBoundToItsCaller(type, method, index)) {
+            return Optional.of("it emits to a flow or a sequence, which is not allowed from the separate"
+                    + " coroutine of an attempt; annotate the function that produces the values");
         }
         String taken = type.isWoven() ? null : ownName(type);
         if (taken != null) {
@@ -50,9 +57,24 @@ final class Refusals {
         return foreignStage(method, index);
     }
 
+    private static boolean isBoundToItsCaller(ClassModel type, MethodModel method, ClassIndex index) {
+        for (Type each : method.parameters()) {
+            ClassModel parameter = each.getSort() == Type.OBJECT
+                    ? index.find(each.getInternalName()).orElse(null)
+                    : null;
+            if (parameter != null
+                    && (parameter.name().equals(COLLECTOR)
+                            || parameter.annotation(RESTRICTED).isPresent())) {
+                return true;
+            }
+        }
+        return type.annotation(RESTRICTED).isPresent()
+                || (method.name().equals("emit") && type.interfaces().contains(COLLECTOR));
+    }
+
     /** The code of a coroutine, which is called again for each of its pieces. */
     private static boolean isPieceOfSuspend(ClassModel type, MethodModel method) {
-        return method.name().equals("invokeSuspend")
+        return (method.name().equals("invokeSuspend") || method.descriptor().contains("/Continuation;)"))
                 && type.superName() != null
                 && type.superName().startsWith(COROUTINES);
     }

@@ -208,6 +208,9 @@ public final class Selection {
         Problems found = new Problems();
         List<Applied> applied = applied(method, found);
         warnOfOverride(method, applied);
+        if (method.isSuspend()) {
+            applied = withoutState(method, applied);
+        }
         if (applied.isEmpty() || !isWeavable(method, applied)) {
             return;
         }
@@ -423,19 +426,40 @@ public final class Selection {
         if (reason.isEmpty()) {
             return true;
         }
+        refuse(method, applied, reason.get());
+        return false;
+    }
+
+    /** The object's lock and the undo log belong to a thread, so they cannot span a suspension. */
+    private List<Applied> withoutState(MethodModel method, List<Applied> applied) {
+        List<Applied> rest = new ArrayList<>();
+        for (Applied each : applied) {
+            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
+                refuse(
+                        method,
+                        List.of(each),
+                        "a suspend function cannot keep its object locked while it is suspended;"
+                                + " make the changes in a function that does not suspend");
+            } else {
+                rest.add(each);
+            }
+        }
+        return effective(method, rest);
+    }
+
+    private void refuse(MethodModel method, List<Applied> applied, String reason) {
         for (Applied each : applied) {
             Problems found = new Problems();
             Subject subject = new Subject(type, method, null, each.values(), index);
             if (each.source() == Applied.Source.METHOD && !origins.isElsewhere(each)) {
-                found.error(subject, reason.get());
+                found.error(subject, reason);
             } else {
-                found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, subject, "not applied: " + reason.get());
+                found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, subject, "not applied: " + reason);
             }
             for (Problem problem : found.all()) {
                 problems.add(each.rule() == null ? problem : problem.by(each.rule()));
             }
         }
-        return false;
     }
 
     /** Annotations that guard nothing, but say something of what is saved. */

@@ -28,8 +28,8 @@ final class UnwovenParts {
     static StateReadException failure(Class<?>... types) {
         String names = Arrays.stream(types).map(Class::getName).collect(Collectors.joining(" or "));
         return new StateReadException("The saved state needs the class " + names
-                + ", which is no longer woven. Run a clean build that weaves all classes together (with Gradle, set"
-                + " 'incrementalResolver = null'). Check that the class is not excluded from weaving, and that the"
+                + ", which is no longer woven. Run a clean build that weaves all classes together (with Gradle, use"
+                + " the plugin dev.reknit). Check that the class is not excluded from weaving, and that the"
                 + " declared type of a saved field leads to it.");
     }
 

@@ -7,6 +7,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guarded;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.SuspendFunction;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -102,7 +103,10 @@ final class Fallbacks {
                 return handler.handle(new Failed(
                         run.method().method(),
                         run.self(),
-                        Collections.unmodifiableList(Arrays.asList(run.arguments())),
+                        Collections.unmodifiableList(Arrays.asList(
+                                run.method().deferred() instanceof SuspendFunction
+                                        ? run.method().inputs(run.arguments())
+                                        : run.arguments())),
                         failure));
             }
         };

@@ -99,7 +99,7 @@ final class LeaderOnlyPolicy implements Policy {
         return (self, arguments) -> {
             lease.enter();
             try {
-                return attempt.invoke(self, arguments);
+                return CoroutineLease.attach(lease, attempt.invoke(self, arguments));
             } finally {
                 lease.leave();
             }

@@ -39,6 +39,9 @@ public final class Lease {
 
     private final Set<Thread> interrupted = new HashSet<>();
 
+    /** Cancels each suspend function that runs under it. These tasks only schedule work. */
+    private final List<Runnable> coroutines = new ArrayList<>(0);
+
     private volatile long untilNanos;
     private volatile @Nullable String lost;
 
@@ -218,11 +221,30 @@ public final class Lease {
             lost = why;
             threads.forEach(Thread::interrupt);
             interrupted.addAll(threads);
+            List.copyOf(coroutines).forEach(Runnable::run);
         }
     }
 
     synchronized boolean isUsed() {
-        return !threads.isEmpty();
+        return !threads.isEmpty() || !coroutines.isEmpty();
+    }
+
+    synchronized void addCoroutine(Runnable cancel) {
+        coroutines.add(cancel);
+        if (lost != null) {
+            cancel.run();
+        }
+    }
+
+    void removeCoroutine(Runnable cancel) {
+        Runnable task;
+        synchronized (this) {
+            coroutines.remove(cancel);
+            task = isUsed() ? null : afterLastCall;
+        }
+        if (task != null) {
+            task.run();
+        }
     }
 
     /** Runs a task once no thread runs under this lease, which may be at once. */
@@ -262,7 +284,7 @@ public final class Lease {
                     && interrupted.remove(Thread.currentThread())) {
                 boolean unused = Thread.interrupted();
             }
-            task = threads.isEmpty() ? afterLastCall : null;
+            task = isUsed() ? null : afterLastCall;
         }
         if (task != null) {
             task.run();

@@ -27,7 +27,7 @@ final class LockedLayer implements Layer {
     @Override
     public @Nullable CompletionStage<?> before() {
         name = policy.lockName(run);
-        Lease around = policy.held(name);
+        Lease around = policy.held(run, name);
         outer = around != null && around.retain() ? around : null;
         if (outer != null) {
             return null;
@@ -51,7 +51,7 @@ final class LockedLayer implements Layer {
             policy.hold(name);
             lease.enter();
             try {
-                return attempt.invoke(self, arguments);
+                return CoroutineLease.attach(lease, attempt.invoke(self, arguments));
             } finally {
                 lease.leave();
                 if (!run.method().asynchronous()) {

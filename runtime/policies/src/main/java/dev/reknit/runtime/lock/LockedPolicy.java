@@ -69,8 +69,8 @@ final class LockedPolicy implements Policy {
 
     /** The lease that the thread has already, in a call around this one; null if it has none. */
     @Nullable
-    Lease held(String lockName) {
-        return Lease.held("lock " + lockName);
+    Lease held(Run run, String lockName) {
+        return CoroutineLease.held(run, "lock " + lockName);
     }
 
     /** An attempt has ended. Its lock stays until all transactions around it have. */

@@ -10,6 +10,7 @@ import dev.reknit.runtime.GuardedField;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.PooledMethod;
+import dev.reknit.runtime.SuspendFunction;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.budget.BudgetNumbers;
 import dev.reknit.runtime.budget.BudgetShare;
@@ -420,9 +421,12 @@ final class FieldPlan {
         PooledMethod path = paths.get(method);
         boolean asynchronous = PooledMethod.isAsynchronous(method);
         try {
+            Invoker direct = Invoker.of(lookup, method);
             return new Target(
                     method,
-                    Invoker.of(lookup, method),
+                    path != null && path.deferred() instanceof SuspendFunction function
+                            ? function.invoker(method, direct)
+                            : direct,
                     asynchronous,
                     path == null ? -1 : path.keyParameter(),
                     isTested(method, asynchronous),
@@ -441,7 +445,9 @@ final class FieldPlan {
             return false;
         }
         Type value = method.getGenericReturnType();
-        if (asynchronous) {
+        if (asynchronous && SuspendFunction.isSuspend(method)) {
+            value = SuspendFunction.valueType(method);
+        } else if (asynchronous) {
             value = value instanceof ParameterizedType stage ? stage.getActualTypeArguments()[0] : Object.class;
         }
         Type raw = value instanceof ParameterizedType generic ? generic.getRawType() : value;

@@ -21,7 +21,7 @@ class Coroutines(private val script: Script) {
     fun suspendingBlocked(): Int = runBlocking { suspending() }
 }
 
-/** The class's annotation is for those of its methods that do not suspend. */
+/** The class's annotation applies to both kinds of function. */
 @Retry(jitter = 0)
 class HalfSuspending(private val script: Script) {
     fun fetch(): Int = script.attempt()

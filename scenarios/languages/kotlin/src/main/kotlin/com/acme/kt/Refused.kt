@@ -5,11 +5,19 @@ import kotlinx.coroutines.delay
 
 /** What is refused by name. */
 class RefusedSuspending(private val script: Script) {
-    @Retry(jitter = 0)
-    suspend fun fetch(): Int {
-        delay(1)
-        return script.attempt()
-    }
+    @dev.reknit.Checkpointed
+    suspend fun rolledBack() = delay(1)
+
+    @dev.reknit.Fallback(fallbackMethod = "text")
+    suspend fun number() = script.attempt()
+
+    suspend fun text() = "none"
+
+    @Retry
+    suspend fun SequenceScope<Int>.yields() = yield(1)
+
+    @Retry
+    suspend fun kotlinx.coroutines.flow.FlowCollector<Int>.emits() = emit(1)
 }
 
 /** A value class in a signature changes the name of the method. */

@@ -81,9 +81,8 @@ class KindsTest {
     }
 
     @Test
-    void annotationOfAClass_leavesOutWhatSuspends() {
+    void annotationOfAClass_coversSuspendFunctions() {
         assertThat(new HalfSuspending(new Script(2)).fetch()).isEqualTo(3);
-        assertThatThrownBy(() -> HalfSuspending.blocked(new HalfSuspending(script)))
-                .hasMessage("attempt 1");
+        assertThat(HalfSuspending.blocked(new HalfSuspending(new Script(2)))).isEqualTo(3);
     }
 }

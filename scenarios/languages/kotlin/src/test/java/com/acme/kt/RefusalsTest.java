@@ -20,19 +20,13 @@ class RefusalsTest {
     }
 
     @Test
-    void suspendFunction_isRefused() {
+    void suspendFunctionsThatCannotWork_areErrors() {
         assertThat(problems("RefusedSuspending"))
-                .containsExactly("com.acme.kt.RefusedSuspending.fetch(Continuation): @Retry: a suspend function runs in"
-                        + " several steps and cannot be retried as one call; annotate a function that does not"
-                        + " suspend");
-    }
-
-    @Test
-    void suspendFunctionUnderAnAnnotationOfItsClass_isAWarning() {
-        assertThat(problems("HalfSuspending"))
-                .singleElement()
-                .asString()
-                .startsWith("com.acme.kt.HalfSuspending.suspending(Continuation): @Retry: not applied");
+                .satisfiesExactly(
+                        each -> assertThat(each).contains("rolledBack", "@Checkpointed", "does not suspend"),
+                        each -> assertThat(each).contains("number", "java.lang.String", "java.lang.Integer"),
+                        each -> assertThat(each).contains("yields", "a flow or a sequence"),
+                        each -> assertThat(each).contains("emits", "a flow or a sequence"));
     }
 
     @Test

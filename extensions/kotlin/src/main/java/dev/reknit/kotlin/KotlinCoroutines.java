@@ -1,0 +1,28 @@
+package dev.reknit.kotlin;
+
+import dev.reknit.runtime.Coroutines;
+import dev.reknit.runtime.DeferredResult;
+import dev.reknit.runtime.SuspendedCall;
+import kotlin.coroutines.Continuation;
+import kotlin.coroutines.intrinsics.IntrinsicsKt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The service through which the runtime runs suspend functions. The weaver accepts them if it finds this class.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class KotlinCoroutines implements Coroutines {
+    @Override
+    @SuppressWarnings("unchecked") // The value comes from the function that the continuation was passed to.
+    public Object suspend(DeferredResult.Call<Object> call, Object continuation, Class<?> valueType) {
+        new Caller((Continuation<@Nullable Object>) continuation, valueType).start(call);
+        return IntrinsicsKt.getCOROUTINE_SUSPENDED();
+    }
+
+    @Override
+    public @Nullable SuspendedCall enclosing(Object continuation) {
+        AttemptContext found = ((Continuation<?>) continuation).getContext().get(AttemptContext.KEY);
+        return found == null ? null : found.call();
+    }
+}

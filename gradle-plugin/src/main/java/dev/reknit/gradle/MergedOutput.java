@@ -1,0 +1,81 @@
+package dev.reknit.gradle;
+
+import dev.reknit.weaver.project.FileTrees;
+import dev.reknit.weaver.project.WeaveFailedException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The files of several compilers as one tree. */
+final class MergedOutput {
+    private final SortedMap<String, byte[]> files = new TreeMap<>();
+
+    MergedOutput(List<Path> folders) throws IOException, WeaveFailedException {
+        for (Path folder : folders) {
+            for (Map.Entry<String, Path> each : FileTrees.list(folder).entrySet()) {
+                add(each.getKey(), each.getValue());
+            }
+        }
+    }
+
+    private void add(String name, Path file) throws IOException, WeaveFailedException {
+        byte[] content = Files.readAllBytes(file);
+        byte[] earlier = files.putIfAbsent(name, content);
+        if (earlier == null || Arrays.equals(earlier, content)) {
+            return;
+        }
+        if (!name.startsWith("META-INF/services/")) {
+            throw new WeaveFailedException(List.of(file + " differs from the " + name
+                    + " of another compiler; rename or remove one of their sources"));
+        }
+        ByteArrayOutputStream providers = new ByteArrayOutputStream();
+        providers.write(earlier);
+        providers.write('\n');
+        providers.write(content);
+        files.put(name, providers.toByteArray());
+    }
+
+    SortedMap<String, byte[]> classes() {
+        SortedMap<String, byte[]> classes = new TreeMap<>(files);
+        classes.keySet().removeIf(each -> !each.endsWith(".class"));
+        return classes;
+    }
+
+    /** Makes a folder contain exactly these files, with some replaced. Unchanged files keep their times. */
+    void write(Path destination, Map<String, byte[]> replacements) throws IOException {
+        for (Map.Entry<String, Path> each : FileTrees.list(destination).entrySet()) {
+            if (!files.containsKey(each.getKey())) {
+                delete(destination, destination.resolve(each.getKey()));
+            }
+        }
+        for (Map.Entry<String, byte[]> each : files.entrySet()) {
+            Path target = destination.resolve(each.getKey());
+            byte[] content = replacements.getOrDefault(each.getKey(), each.getValue());
+            if (!FileTrees.hasContent(target, content)) {
+                Files.createDirectories(target.getParent());
+                Files.write(target, content);
+            }
+        }
+    }
+
+    /** Deletes emptied packages too, because they would become entries of the jar. */
+    private static void delete(Path root, Path file) throws IOException {
+        Files.delete(file);
+        Path parent = Objects.requireNonNull(file.getParent());
+        boolean empty;
+        try (Stream<Path> rest = Files.list(parent)) {
+            empty = rest.findAny().isEmpty();
+        }
+        if (empty && !parent.equals(root)) {
+            delete(root, parent);
+        }
+    }
+}

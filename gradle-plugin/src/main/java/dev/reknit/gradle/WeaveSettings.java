@@ -1,0 +1,41 @@
+package dev.reknit.gradle;
+
+import org.gradle.api.file.ConfigurableFileCollection;
+import org.gradle.api.provider.ListProperty;
+import org.gradle.api.provider.Property;
+import org.gradle.api.tasks.Input;
+import org.gradle.api.tasks.InputFiles;
+import org.gradle.api.tasks.PathSensitive;
+import org.gradle.api.tasks.PathSensitivity;
+
+/** The {@code reknit} block of a build script. It applies to all source sets. */
+public interface WeaveSettings {
+    /** The classes to weave: {@code com.acme.*} for a package and all below it, or a class name. Default: all. */
+    @Input
+    ListProperty<String> getIncludes();
+
+    /** The classes to leave unchanged. They take precedence over the includes. */
+    @Input
+    ListProperty<String> getExcludes();
+
+    /** Rule files, besides {@code reknit.rules} in the project's folder and on the class path. */
+    @InputFiles
+    @PathSensitive(PathSensitivity.RELATIVE)
+    ConfigurableFileCollection getRules();
+
+    /** Whether checkpointed state logs its changes. If false, each call copies the state. Default: true. */
+    @Input
+    Property<Boolean> getTracking();
+
+    /** Whether errors fail the build. If false, the members concerned stay unwoven. Default: true. */
+    @Input
+    Property<Boolean> getFailOnError();
+
+    /** Whether warnings fail the build. Default: false. */
+    @Input
+    Property<Boolean> getFailOnWarning();
+
+    /** Whether classes are copied without weaving. Default: false. */
+    @Input
+    Property<Boolean> getSkip();
+}

@@ -1,0 +1,126 @@
+package dev.reknit.runtime;
+
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One invocation of a suspend function: an attempt, an alternate or a fallback. Its code runs in slices on any thread,
+ * so it holds the state that blocking attempts keep in thread-locals, and {@linkplain #enter restores it} for each
+ * slice. One thread sets it up; it does not change once it has started.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class SuspendedCall {
+    private static final ThreadLocal<@Nullable SuspendedCall> CURRENT = new ThreadLocal<>();
+
+    private final Method method;
+    private final Class<?> valueType;
+    private final Invoker invoker;
+    private final @Nullable Object self;
+    private final @Nullable Object[] arguments;
+    private final @Nullable SuspendedCall enclosing;
+    private final Environment environment = Environment.current();
+    private final Deadline deadline = Deadline.current();
+
+    /** Outermost first, beginning with those of the enclosing attempts. */
+    private final List<Resource> resources;
+
+    /** Something that a policy holds for an attempt, such as a lock. */
+    public interface Resource {
+        /** Binds it to the current thread for one slice. */
+        Environment.Binding enter();
+
+        /** Marks it as used until the result is closed, from any thread. It runs {@code cancel} if it is lost. */
+        Environment.Binding use(Runnable cancel);
+    }
+
+    SuspendedCall(
+            Method method,
+            Class<?> valueType,
+            Invoker invoker,
+            @Nullable Object self,
+            @Nullable Object[] arguments,
+            @Nullable SuspendedCall enclosing) {
+        this.method = method;
+        this.valueType = valueType;
+        this.invoker = invoker;
+        this.self = self;
+        this.arguments = arguments;
+        this.enclosing = enclosing;
+        this.resources = enclosing == null ? new ArrayList<>() : new ArrayList<>(enclosing.resources);
+    }
+
+    /** Returns the attempt within which a call was made; null if there is none. */
+    static @Nullable SuspendedCall around(Run run) {
+        return run.method().deferred() instanceof SuspendFunction function
+                ? function.enclosing(run.arguments())
+                : CURRENT.get();
+    }
+
+    /** Returns whether this is an attempt of a call, or runs within one. Each call has its own argument array. */
+    boolean isWithin(Run run) {
+        for (SuspendedCall each = this; each != null; each = each.enclosing) {
+            if (each.arguments == run.arguments()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the function as declared, even if its body has been moved. */
+    public Method method() {
+        return method;
+    }
+
+    /** Returns the function's {@linkplain SuspendFunction#valueType result type}. */
+    public Class<?> valueType() {
+        return valueType;
+    }
+
+    /** Adds a resource. Policies do so from the innermost outward. */
+    public void hold(Resource resource) {
+        resources.add(inherited(), resource);
+    }
+
+    private int inherited() {
+        return enclosing == null ? 0 : enclosing.resources.size();
+    }
+
+    /** Marks the attempt's own resources as {@linkplain Resource#use used}. */
+    public Environment.Binding useResources(Runnable cancel) {
+        Deque<Environment.Binding> uses = new ArrayDeque<>(2);
+        resources.subList(inherited(), resources.size()).forEach(each -> uses.push(each.use(cancel)));
+        return () -> close(uses);
+    }
+
+    /** Invokes the function with another continuation than the caller's. */
+    public @Nullable Object invoke(Object continuation) throws Throwable {
+        @Nullable Object[] own = arguments.clone();
+        own[own.length - 1] = continuation;
+        return invoker.invoke(self, own);
+    }
+
+    /** Binds environment, deadline and resources to the current thread. */
+    public Environment.Binding enter() {
+        Deque<Environment.Binding> bindings = new ArrayDeque<>(4);
+        SuspendedCall before = CURRENT.get();
+        CURRENT.set(this);
+        bindings.push(() -> CURRENT.set(before));
+        if (environment != Environment.current()) {
+            bindings.push(environment.bind());
+        }
+        bindings.push(deadline.bind());
+        resources.forEach(each -> bindings.push(each.enter()));
+        return () -> close(bindings);
+    }
+
+    private static void close(Deque<Environment.Binding> bindings) {
+        while (!bindings.isEmpty()) {
+            bindings.pop().close();
+        }
+    }
+}

@@ -1,0 +1,23 @@
+plugins {
+    id("dev.reknit") // The order must not matter.
+    kotlin("jvm") version "2.4.21"
+    application
+}
+
+dependencies {
+    implementation("dev.reknit:reknit-runtime:@version@")
+    implementation("dev.reknit:reknit-kotlin:@version@")
+    testImplementation("junit:junit:4.13.2")
+}
+
+reknit {
+    failOnWarning = true
+}
+
+application {
+    mainClass = "ShopKt"
+}
+
+tasks.test {
+    testLogging.events("passed")
+}

@@ -1,0 +1,7 @@
+public class Item {
+    private int count;
+
+    public int add() {
+        return count += 1;
+    }
+}

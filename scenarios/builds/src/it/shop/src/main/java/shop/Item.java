@@ -1,0 +1,9 @@
+package shop;
+
+public class Item {
+    private int count;
+
+    public int add() {
+        return count += 1;
+    }
+}

@@ -1,0 +1,43 @@
+package com.acme.kt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.acme.kt.Launcher.Call;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import kotlin.coroutines.CoroutineContext;
+import kotlin.coroutines.EmptyCoroutineContext;
+import kotlinx.coroutines.Dispatchers;
+import org.junit.jupiter.api.Test;
+
+/** Cancellation races with attempts on real threads. The assertions hold for every interleaving. */
+class SuspendRacesTest {
+    @Test
+    void everyCallEnds_andNoPermitIsLostOrShared() throws Exception {
+        Exclusive exclusive = new Exclusive();
+        for (CoroutineContext context :
+                List.of(Dispatchers.getIO(), Dispatchers.getUnconfined(), EmptyCoroutineContext.INSTANCE)) {
+            Launcher launcher = new Launcher(context);
+            for (int round = Boolean.getBoolean("reknit.slow") ? 3_000 : 20; round > 0; round--) {
+                Call cancelled = launcher.start(next -> exclusive.call(new Server("fail", "hang"), next));
+                Call raced = launcher.start(next -> exclusive.call(new Server("tea"), next));
+                Call other = launcher.start(next -> exclusive.call(new Server("fail", "name"), next));
+                for (int spins = round % 20; spins > 0; spins--) {
+                    Thread.yield();
+                }
+                cancelled.cancel();
+                raced.cancel();
+
+                assertThat(outcome(cancelled)).isInstanceOf(CancellationException.class);
+                assertThat(outcome(raced)).matches(each -> each.equals("tea") || each instanceof CancellationException);
+                assertThat(outcome(other)).isEqualTo("Ada");
+            }
+        }
+        assertThat(exclusive.getOverlaps()).hasValue(0);
+    }
+
+    private static Object outcome(Call call) throws Exception {
+        return call.getOutcome().get(1, TimeUnit.MINUTES);
+    }
+}
