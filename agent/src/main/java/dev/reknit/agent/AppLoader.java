@@ -5,6 +5,7 @@ import dev.reknit.runtime.Gate;
 import dev.reknit.weaver.Weaver;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.rules.RuleBook;
+import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackingDecisions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private final TrackingDecisions ownership;
     private volatile @Nullable Boolean seesRuntime;
     private volatile @Nullable Weaver weaver;
+    private volatile boolean scanned;
 
     /** Several steps of weaving a class read its superclass in a row, and each read searches all modules of the JDK. */
     private volatile @Nullable ClassFile lastRead;
@@ -62,6 +64,20 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         Weaver made = book.isEmpty() ? plain : plain.with(book.in(index));
         weaver = made;
         return made;
+    }
+
+    /**
+     * Scans the folders if a class is this loader's first from them. Threads that arrive meanwhile scan too, because
+     * waiting while they hold the loader's lock could deadlock.
+     */
+    void scanBefore(String name, FolderScan folders) throws IOException {
+        if (!scanned && covers(name) && folders.contains(name)) {
+            Survey survey = weaver().survey(index);
+            if (survey != null) {
+                folders.run(survey);
+            }
+            scanned = true;
+        }
     }
 
     @Override

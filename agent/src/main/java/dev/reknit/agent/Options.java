@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param rules files of rules, before those that are looked for
  * @param tracking whether classes log what checkpointed calls change
  * @param report the file to write a weave report to when the program ends; null for none
+ * @param scan class folders that are searched for state classes before the first of their classes loads
  * @param mistakes a line for each
  */
 record Options(
@@ -29,8 +30,9 @@ record Options(
         List<Path> rules,
         boolean tracking,
         @Nullable Path report,
+        List<Path> scan,
         List<String> mistakes) {
-    private static final String ALLOWED = "log, include, exclude, rules, tracking, report";
+    private static final String ALLOWED = "log, include, exclude, rules, tracking, report, scan";
     private static final String PROPERTY = "reknit.agent.";
 
     // Plain loops: see ReknitAgent.
@@ -96,6 +98,7 @@ record Options(
         private final List<ClassNamePattern> include = new ArrayList<>();
         private final List<ClassNamePattern> exclude = new ArrayList<>();
         private final List<Path> rules = new ArrayList<>();
+        private final List<Path> scan = new ArrayList<>();
         private final List<String> mistakes = new ArrayList<>();
         private @Nullable LogMode log;
         private @Nullable Boolean tracking;
@@ -115,6 +118,7 @@ record Options(
                 case "rules" -> addRules(value);
                 case "tracking" -> setTracking(value);
                 case "report" -> setReport(value);
+                case "scan" -> addScan(value);
                 default -> mistakes.add("unknown agent option \"" + key + "\"; allowed: " + ALLOWED);
             }
         }
@@ -144,6 +148,15 @@ record Options(
                 if (file != null) {
                     rules.add(file);
                 }
+            }
+        }
+
+        private void addScan(String value) {
+            Path folder = file("scan", value);
+            if (folder != null && folder.toFile().isDirectory()) {
+                scan.add(folder);
+            } else if (folder != null) {
+                mistakes.add("agent option scan = \"" + value + "\"; allowed: an existing folder of classes");
             }
         }
 
@@ -179,6 +192,7 @@ record Options(
             replace(include, other.include);
             replace(exclude, other.exclude);
             replace(rules, other.rules);
+            replace(scan, other.scan);
             mistakes.addAll(other.mistakes);
         }
 
@@ -197,6 +211,7 @@ record Options(
                     rules,
                     tracking == null || tracking,
                     report,
+                    scan,
                     mistakes);
         }
     }

@@ -76,6 +76,9 @@ final class WeavingTransformer implements ClassFileTransformer {
             }
             byte[] woven = null;
             AppLoader from = known.of(loader);
+            if (!options.scan().isEmpty()) {
+                from.scanBefore(name, new FolderScan(options));
+            }
             if (options.covers(name) && concerns(from, name, classFile, known.parents(loader, domain), domain)) {
                 woven = weave(module, loader, name, loaded != null, classFile);
             }

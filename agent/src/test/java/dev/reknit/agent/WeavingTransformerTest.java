@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Client;
 import com.acme.Flaky;
+import com.acme.Shelf;
 import dev.reknit.agent.log.ApplicationLog;
 import dev.reknit.agent.log.LogMode;
 import dev.reknit.weaver.LoaderRewriter;
@@ -12,10 +13,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,11 +103,33 @@ class WeavingTransformerTest {
         assertThat(transform(getClass().getClassLoader(), Flaky.class)).isNotNull();
     }
 
+    @Test
+    void stateClassLoadedBeforeItsOwner_isWovenInEachLoaderThatScans() throws Exception {
+        Path classes = Path.of(
+                Shelf.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Options scan = Options.parse("include=com.acme,scan=" + classes, new Properties());
+        Class<?> item = Class.forName("com.acme.Item");
+        known.startTracking();
+
+        assertThat(transform(new ClassLoader(item.getClassLoader()) {}, item)).isNull();
+        for (int reload = 0; reload < 2; reload++) {
+            assertThat(transform(new ClassLoader(item.getClassLoader()) {}, item, scan))
+                    .isNotNull();
+        }
+        assertThat(Options.parse("scan=" + classes.resolve("missing"), new Properties())
+                        .mistakes())
+                .hasSize(1);
+    }
+
     private byte[] transform(ClassLoader loader, Class<?> type) throws IOException {
+        return transform(loader, type, Options.parse(null, new Properties()));
+    }
+
+    private byte[] transform(ClassLoader loader, Class<?> type, Options options) throws IOException {
         Outcome outcome =
                 new Outcome(new ApplicationLog(LogMode.ON), null, rules, Options.parse(null, new Properties()));
         WeavingTransformer transformer = new WeavingTransformer(
-                Options.parse(null, new Properties()),
+                options,
                 new Modules(null),
                 outcome,
                 new LoaderRewriter(Home.SYSTEM),
