@@ -71,6 +71,7 @@
         <jspecify.version>1.0.1</jspecify.version>
         <slf4j.version>2.0.20</slf4j.version>
         <log4j.version>2.24.3</log4j.version>
+        <microprofile-fault-tolerance.version>4.1.2</microprofile-fault-tolerance.version>
         <picocli.version>4.7.7</picocli.version>
         <postgresql.version>42.7.15</postgresql.version>
         <spring-boot.version>4.2.0</spring-boot.version>
@@ -86,6 +87,8 @@
         <lincheck.version>3.7</lincheck.version>
         <logback.version>1.6.6</logback.version>
         <nullaway.version>0.14.3</nullaway.version>
+        <smallrye-config.version>3.13.4</smallrye-config.version>
+        <weld.version>5.1.6.Final</weld.version>
         <!-- 7.0.10 is not published whole. -->
         <spring.version>7.0.9</spring.version>
         <palantir.version>2.103.0</palantir.version>
@@ -674,6 +677,7 @@
                 <module>scenarios/builds</module>
                 <module>scenarios/spring-boot</module>
                 <module>scenarios/spring-boot-3</module>
+                <module>scenarios/microprofile-tck</module>
                 <module>stress</module>
             </modules>
         </profile>

@@ -125,6 +125,11 @@
             </dependency>
             <dependency>
                 <groupId>dev.reknit</groupId>
+                <artifactId>reknit-microprofile</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.reknit</groupId>
                 <artifactId>reknit-cluster</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -19,6 +19,7 @@
         <module>jdbc</module>
         <module>kotlin</module>
         <module>micrometer</module>
+        <module>microprofile</module>
         <module>reactor</module>
         <module>opentelemetry</module>
         <module>s3</module>
