@@ -25,11 +25,18 @@ final class WovenClasses extends URLClassLoader {
     /** An object of one of them, as something that all loaders know; of classes of its own, as another process has them. */
     static <T> T make(Class<T> type, String name) {
         try {
-            return type.cast(new WovenClasses(WOVEN.toUri().toURL())
-                    .loadClass(PACKAGE + name)
+            return type.cast(load(name)
                     .getDeclaredConstructor()
                     .newInstance());
-        } catch (IOException | ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    static Class<?> load(String name) {
+        try {
+            return new WovenClasses(WOVEN.toUri().toURL()).loadClass(PACKAGE + name);
+        } catch (IOException | ClassNotFoundException e) {
             throw new AssertionError(e);
         }
     }
