@@ -47,18 +47,11 @@ final class Acquisition {
 
     /** @throws StoreLockedException if a live process keeps the object */
     Acquired run() throws IOException {
-        try {
-            Acquired acquired = null;
-            while (acquired == null) {
-                acquired = attempt();
-            }
-            return acquired;
-        } catch (RuntimeException gaveUp) {
-            if (since != 0) {
-                database.execute((connection, again) -> rows.withdraw(connection, name));
-            }
-            throw gaveUp;
+        Acquired acquired = null;
+        while (acquired == null) {
+            acquired = attempt();
         }
+        return acquired;
     }
 
     private @Nullable Acquired attempt() throws IOException {

@@ -216,7 +216,7 @@ public final class JakartaTransactions implements TransactionManager, UserTransa
                 return own;
             } catch (SystemException broken) {
                 throw new StoreException(
-                        "The transaction manager does not tell whether this thread has a transaction: " + broken + ".",
+                        "The transaction manager cannot report whether this thread has a transaction: " + broken + ".",
                         broken);
             }
         }

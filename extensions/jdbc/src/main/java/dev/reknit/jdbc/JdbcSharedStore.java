@@ -35,6 +35,10 @@ final class JdbcSharedStore implements SharedStore {
     private final Map<ObjectName, Optional<OwnedObject>> held = new ConcurrentHashMap<>();
 
     private final Set<OwnedObject> suspended = ConcurrentHashMap.newKeySet();
+
+    /** Objects whose acquisition or release has failed, so that their rows may still name this process. */
+    private final Set<ObjectName> abandoned = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean recovering = new AtomicBoolean();
     private final AtomicBoolean outageReported = new AtomicBoolean();
     private volatile long confirmedTerm;
@@ -132,7 +136,9 @@ final class JdbcSharedStore implements SharedStore {
             held.put(object, Optional.of(owned));
             return owned;
         } finally {
-            held.remove(object, Optional.empty());
+            if (held.remove(object, Optional.empty())) {
+                abandoned.add(object);
+            }
         }
     }
 
@@ -241,7 +247,7 @@ final class JdbcSharedStore implements SharedStore {
     }
 
     private void recoverLater() {
-        if ((outageReported.get() || !suspended.isEmpty() || lease.term() > confirmedTerm)
+        if ((outageReported.get() || !suspended.isEmpty() || !abandoned.isEmpty() || lease.term() > confirmedTerm)
                 && !recovering.getAndSet(true)) {
             var unused = database.environment().scheduler().schedule(0, this::recover);
         }
@@ -254,6 +260,7 @@ final class JdbcSharedStore implements SharedStore {
             if (suspended.isEmpty() && outageReported.getAndSet(false)) {
                 database.environment().publish(StoreCode.DATABASE_AVAILABLE.at(this));
             }
+            List.copyOf(abandoned).forEach(this::releaseAbandoned);
             long term = lease.term();
             if (term > confirmedTerm) {
                 held.values().forEach(each -> each.ifPresent(JdbcSharedStore::confirmIfPinned));
@@ -261,6 +268,23 @@ final class JdbcSharedStore implements SharedStore {
             }
         } finally {
             recovering.set(false);
+        }
+    }
+
+    /** An acquisition that begins after the row was read changes its version, so that this has no effect. */
+    private void releaseAbandoned(ObjectName object) {
+        abandoned.remove(object);
+        try {
+            lease.checkAvailable();
+            database.execute((connection, again) -> {
+                rows.withdraw(connection, object);
+                ObjectRows.Row row = rows.find(connection, object);
+                return row != null
+                        && !held.containsKey(object)
+                        && rows.release(connection, row.id(), row.version(), false) > 0;
+            });
+        } catch (IOException unavailable) {
+            abandoned.add(object);
         }
     }
 
@@ -286,9 +310,12 @@ final class JdbcSharedStore implements SharedStore {
         suspended.remove(owned);
     }
 
-    void released(ObjectName object, OwnedObject owned) {
+    void released(ObjectName object, OwnedObject owned, boolean inDatabase) {
         suspended.remove(owned);
         held.remove(object);
+        if (!inDatabase) {
+            abandoned.add(object);
+        }
         if (closesWithObject) {
             close();
         }

@@ -298,7 +298,7 @@ final class OwnedObject {
     }
 
     /**
-     * Releases the object. If the database is unavailable, that happens when another process asks for it.
+     * Releases the object. If the database is unavailable, the store does that later.
      *
      * @param isEmpty whether nothing of it was saved, so that no row is to remain
      */
@@ -307,13 +307,15 @@ final class OwnedObject {
         try {
             if (!closed) {
                 boolean writable = isWritable();
+                boolean released = false;
                 closed = true;
                 try {
                     if (writable) {
                         releaseRow(isEmpty);
+                        released = true;
                     }
                 } finally {
-                    store.released(name, this);
+                    store.released(name, this, released);
                 }
             }
         } finally {

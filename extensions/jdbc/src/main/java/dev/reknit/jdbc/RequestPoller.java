@@ -56,7 +56,7 @@ final class RequestPoller implements AutoCloseable {
             List<ObjectRows.Wanted> wanted = rows.wanted();
             for (ObjectRows.Wanted each : wanted) {
                 if (!notify.test(each.name())) {
-                    // A release has failed, or a waiter has given up. A later acquisition has another version.
+                    // A statement that timed out may have committed late. A later acquisition has another version.
                     rows.database()
                             .execute((connection, again) -> rows.release(connection, each.id(), each.version(), false));
                 }

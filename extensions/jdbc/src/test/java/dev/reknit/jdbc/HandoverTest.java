@@ -1,29 +1,35 @@
 package dev.reknit.jdbc;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import dev.reknit.CheckpointDeadlockException;
-import dev.reknit.runtime.durable.Checkpoints;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import javax.sql.DataSource;
-import dev.reknit.runtime.durable.Delivery;
-import java.time.Duration;
-import java.io.IOException;
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.List;
-import java.util.function.LongSupplier;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.store.StoreFailedException;
-import dev.reknit.runtime.store.StoreLockedException;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.CheckpointDeadlockException;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Delivery;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.store.SharedStore.Member;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreFailedException;
+import dev.reknit.runtime.store.StoreLockedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Objects that move between two applications on a shared store. */
 @Timeout(120)
@@ -104,7 +110,10 @@ class HandoverTest {
         CompletableFuture<Long> waiting = other.start(() -> other.get("ann").add(4));
         awaitRequest();
         other.skip(Duration.ofSeconds(30));
-        assertThatThrownBy(waiting::join).hasCauseInstanceOf(StoreLockedException.class).hasMessageContaining("Checkpoints.get");
+        assertThatThrownBy(waiting::join)
+                .hasCauseInstanceOf(StoreLockedException.class)
+                .hasMessageContaining("Checkpoints.get");
+        Instance.await(() -> count("reknit_object where waiter <> ''") == 0);
         waiting = other.start(() -> other.get("ann").add(4));
         awaitRequest();
         assertThat(constructed.add(2)).isEqualTo(3);
@@ -191,13 +200,51 @@ class HandoverTest {
         Wallet here = one.get("ann");
         here.add(1);
         Checkpoints.checkpoint(here);
-        assertThat(other.call(() -> Checkpoints.remove(SharedNode.WALLET, "ann"))).isTrue();
-        assertThat(other.call(() -> Checkpoints.remove(SharedNode.WALLET, "ann"))).isFalse();
-        assertThat(one.call(() -> Checkpoints.find(SharedNode.WALLET, "ann").isPresent())).isFalse();
+        assertThat(other.call(() -> Checkpoints.remove(SharedNode.WALLET, "ann")))
+                .isTrue();
+        assertThat(other.call(() -> Checkpoints.remove(SharedNode.WALLET, "ann")))
+                .isFalse();
+        assertThat(one.call(() -> Checkpoints.find(SharedNode.WALLET, "ann").isPresent()))
+                .isFalse();
         assertThatThrownBy(() -> here.add(2)).isInstanceOf(IllegalStateException.class);
-        assertThat(List.of("reknit_object", "reknit_piece", "reknit_file where size > 0", "reknit_lease where name like '%ann'"))
+        assertThat(List.of(
+                        "reknit_object",
+                        "reknit_piece",
+                        "reknit_file where size > 0",
+                        "reknit_lease where name like '%ann'"))
                 .allMatch(each -> count(each) == 0);
         assertThat(one.get("ann").add(4)).isEqualTo(4);
+    }
+
+    @Test
+    void outage_keepsTheWaitingCall_andDefersReleases() {
+        Wallet here = one.get("ann");
+        Store released = one.store().open(new Member("Cart", "bob"), List.of());
+        here.add(1);
+        one.wire.setDown(true);
+        assertThatThrownBy(() -> here.add(2)).hasMessageContaining("is queued");
+        assertThatThrownBy(() -> here.add(4)).isInstanceOf(StoreException.class);
+        released.close();
+        one.wire.setDown(false);
+        assertThat(other.get("ann").amounts()).containsExactly(1L, 2L);
+        Instance.await(() -> count("reknit_object where owner = ''") == 1);
+    }
+
+    @Test
+    void holdersOfDifferentLockKeys_doNotFenceEachOther() {
+        BiFunction<String, Supplier<Long>, Long> locked = locked();
+        assertThat(one.call(() -> locked.apply("earlier", () -> {
+                    other.start(() -> locked.apply(
+                                    "later", () -> other.get("stock").add(1)))
+                            .join();
+                    return one.get("stock").add(2);
+                })))
+                .isEqualTo(3);
+    }
+
+    @SuppressWarnings("unchecked")
+    private static BiFunction<String, Supplier<Long>, Long> locked() {
+        return WovenClasses.make(BiFunction.class, "OrderLock");
     }
 
     @Test
@@ -227,7 +274,11 @@ class HandoverTest {
     void messagesOfAProcessThatIsGone_areDeliveredByAnother() {
         List<String> delivered = new CopyOnWriteArrayList<>();
         other.deliveringTo(delivered::add);
-        one.deliveringTo(message -> { throw new IOException("down"); }).mailbox("ann").send("first");
+        one.deliveringTo(message -> {
+                    throw new IOException("down");
+                })
+                .mailbox("ann")
+                .send("first");
         one.expire();
         Instance.await(() -> delivered.contains("first") && other.mailbox("ann").pending() == 0);
         other.close();
@@ -238,9 +289,11 @@ class HandoverTest {
     void runningDelivery_endsBeforeTheHandover() {
         List<String> delivered = new CopyOnWriteArrayList<>();
         one.deliveringTo(message -> {
-            delivered.add(message);
-            awaitRequest();
-        }).mailbox("ann").send("first");
+                    delivered.add(message);
+                    awaitRequest();
+                })
+                .mailbox("ann")
+                .send("first");
         Instance.await(() -> !delivered.isEmpty());
         assertThat(other.deliveringTo(delivered::add).mailbox("ann").pending()).isZero();
         assertThat(delivered).containsExactly("first");
@@ -251,27 +304,35 @@ class HandoverTest {
         CompletableFuture<Thread> delivering = new CompletableFuture<>();
         CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
         Wallet.Sender here = one.deliveringTo(message -> {
-            if (!delivering.complete(Thread.currentThread())) {
-                throw new IOException("down");
-            }
-            mayReturn.join();
-        }).mailbox("ann");
+                    if (!delivering.complete(Thread.currentThread())) {
+                        throw new IOException("down");
+                    }
+                    mayReturn.join();
+                })
+                .mailbox("ann");
         here.send("first");
         Thread late = delivering.join();
         one.expire();
-        Wallet.Sender there = other.deliveringTo(message -> {}).mailbox("ann");
+        Wallet.Sender there = other.deliveringTo(message -> {
+                    if (!message.equals("first")) {
+                        throw new IOException("down");
+                    }
+                })
+                .mailbox("ann");
         Instance.await(() -> there.pending() == 0);
         one.skip(Duration.ofHours(1));
         here.send("second");
         mayReturn.complete(true);
-        Instance.await(() -> Stream.of(late.getStackTrace()).noneMatch(each -> each.getClassName().equals(Delivery.class.getName())));
+        Instance.await(() -> Stream.of(late.getStackTrace())
+                .noneMatch(each -> each.getClassName().equals(Delivery.class.getName())));
         assertThat(here.pending()).isEqualTo(1);
     }
 
     @Test
     void transfersInOppositeDirections_commitWithTheirRows() {
         Program.createLedger(database);
-        CompletableFuture.allOf(transfers(one, "ann", "bob"), transfers(other, "bob", "ann")).join();
+        CompletableFuture.allOf(transfers(one, "ann", "bob"), transfers(other, "bob", "ann"))
+                .join();
         assertThat(one.get("ann").amounts()).hasSize(10);
         assertThat(one.get("bob").add(0)).isZero();
         assertThat(Program.sum(database)).isEqualTo(10);

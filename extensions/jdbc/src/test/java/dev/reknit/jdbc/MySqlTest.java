@@ -8,6 +8,7 @@ import dev.reknit.samples.postgres.MySqlServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,11 +48,15 @@ class MySqlTest {
     }
 
     private TestDatabase database() {
+        return TestDatabase.of(pool());
+    }
+
+    private DataSource pool() {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(server.newDatabaseUrl());
         pool.setMinimumIdle(0);
         pools.add(pool);
-        return TestDatabase.of(pool);
+        return pool;
     }
 
     @Nested
@@ -76,6 +81,22 @@ class MySqlTest {
         @Override
         int step() {
             return 17;
+        }
+    }
+
+    @Nested
+    class Handovers extends HandoverTest {
+        @Override
+        DataSource newDatabase() {
+            return pool();
+        }
+    }
+
+    @Nested
+    class Migration extends SharedMigrationTest {
+        @Override
+        TestDatabase newDatabase() {
+            return database();
         }
     }
 

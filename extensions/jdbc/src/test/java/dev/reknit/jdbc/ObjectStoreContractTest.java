@@ -1,15 +1,16 @@
 package dev.reknit.jdbc;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.List;
-import dev.reknit.testkit.store.LogContract;
-import dev.reknit.runtime.store.SharedStore.Member;
-import org.junit.jupiter.api.Nested;
 import dev.reknit.runtime.store.SharedStore;
-import dev.reknit.testkit.store.SnapshotContract;
+import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.testkit.store.LogContract;
+import dev.reknit.testkit.store.SnapshotContract;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Nested;
+
 /** The contract of a store, for that of one object in a shared store. */
 class ObjectStoreContractTest {
     private final TestDatabase database = TestDatabase.inMemory();
@@ -18,7 +19,8 @@ class ObjectStoreContractTest {
     /** Takes the object over in a new process. */
     private Store takeOver() {
         database.pass(Duration.ofMillis(TestDatabase.LEASE_MILLIS + 1));
-        SharedStore shared = JdbcSharedStore.open(database.connect(), "test", TestDatabase.LEASE_MILLIS, JdbcStoreContractTest.ENCRYPTED_AND_COMPRESSED);
+        SharedStore shared = JdbcSharedStore.open(
+                database.connect(), "test", TestDatabase.LEASE_MILLIS, JdbcStoreContractTest.ENCRYPTED_AND_COMPRESSED);
         processes.add(shared);
         return shared.open(new Member("Cart", "ann"), List.of());
     }
@@ -30,11 +32,16 @@ class ObjectStoreContractTest {
 
     @Nested
     class Records extends LogContract {
-        @Override protected Store open() { return takeOver(); }
+        @Override
+        protected Store open() {
+            return takeOver();
+        }
 
-        @Override protected void kill(Store running) {}
+        @Override
+        protected void kill(Store running) {}
 
-        @Override protected boolean breakDown(Store running) {
+        @Override
+        protected boolean breakDown(Store running) {
             database.run("update reknit_object set owner = '', version = version + 1");
             return true;
         }
@@ -42,8 +49,12 @@ class ObjectStoreContractTest {
 
     @Nested
     class Images extends SnapshotContract {
-        @Override protected Store open() { return takeOver(); }
+        @Override
+        protected Store open() {
+            return takeOver();
+        }
 
-        @Override protected void kill(Store running) {}
+        @Override
+        protected void kill(Store running) {}
     }
 }

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -146,6 +147,41 @@ class PostgresTest {
 
     @Nested
     class Shared extends SharedStoreTest {
+        @Override
+        String newUrl() {
+            return server.newSchemaUrl();
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class Handovers extends HandoverTest {
+        @Override
+        DataSource newDatabase() {
+            return newSchema();
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class Migration extends SharedMigrationTest {
+        @Override
+        TestDatabase newDatabase() {
+            return database();
+        }
+    }
+
+    @Nested
+    class Costs extends SharedCosts {
+        @Override
+        DataSource newDatabase() {
+            return newSchema();
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class Chaos extends SharedChaos {
         @Override
         String newUrl() {
             return server.newSchemaUrl();

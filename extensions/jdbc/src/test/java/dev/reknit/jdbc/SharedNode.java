@@ -1,24 +1,25 @@
 package dev.reknit.jdbc;
 
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.lock.LeaseRegistry;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Scheduler;
+import dev.reknit.runtime.time.Scheduler.Cancellable;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.testkit.RecordedEvents;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import dev.reknit.runtime.time.Scheduler.Cancellable;
-import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.time.Clock;
-import java.util.concurrent.CompletableFuture;
-import javax.sql.DataSource;
-import java.time.Duration;
-import dev.reknit.runtime.Environment;
-import org.springframework.jdbc.core.JdbcTemplate;
-import dev.reknit.runtime.durable.Outbox;
-import dev.reknit.testkit.RecordedEvents;
-import dev.reknit.runtime.time.Scheduler;
-import dev.reknit.runtime.store.Stores;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import dev.reknit.runtime.time.SystemTime;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** One of several applications on a shared store, in this JVM. Its lease expires only when a test says so. */
 final class SharedNode implements Clock, Scheduler, AutoCloseable {
@@ -31,13 +32,15 @@ final class SharedNode implements Clock, Scheduler, AutoCloseable {
     final Wire wire;
     private final AtomicLong skippedNanos = new AtomicLong();
     private final ReadWriteLock timers = new ReentrantReadWriteLock();
-    private final AtomicReference<CompletableFuture<Boolean>> resumed = new AtomicReference<>(CompletableFuture.completedFuture(true));
+    private final AtomicReference<CompletableFuture<Boolean>> resumed =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
 
     SharedNode(DataSource database) {
         wire = new Wire(database);
         environment.add(events);
         DataSources.of(environment).register(DataSources.DEFAULT, wire);
         set("type", "jdbc").set("shared", "on").set("lease", "1h");
+        environment.configuration().set("reknit.locks.lease", "1h");
     }
 
     SharedNode set(String word, String value) {
@@ -111,7 +114,10 @@ final class SharedNode implements Clock, Scheduler, AutoCloseable {
     /** Pauses it until its lease has expired on the server. Its own clock shows that only after {@link #skip}. */
     void expire() {
         pause();
-        new JdbcTemplate(wire).update("update reknit_lease set expires = 1 where name = ?", store().lease().name());
+        new JdbcTemplate(wire)
+                .update(
+                        "update reknit_lease set expires = 1 where name = ?",
+                        store().lease().name());
     }
 
     void skip(Duration time) {
@@ -126,7 +132,7 @@ final class SharedNode implements Clock, Scheduler, AutoCloseable {
     /** Its clock advances only by sleeping, so a slow machine does not bring timeouts closer. */
     @Override
     public void sleep(long nanos) throws InterruptedException {
-        SystemTime.INSTANCE.sleep(nanos);
+        SystemTime.INSTANCE.sleep(wire.isDown() ? 0 : nanos);
         skippedNanos.addAndGet(nanos);
     }
 
@@ -146,6 +152,7 @@ final class SharedNode implements Clock, Scheduler, AutoCloseable {
     public void close() {
         try (Environment.Binding here = environment.bind()) {
             Stores.of(environment).close();
+            LeaseRegistry.of(environment).close();
         }
     }
 }

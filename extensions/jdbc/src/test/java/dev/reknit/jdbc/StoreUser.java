@@ -6,12 +6,14 @@ import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A process that has a store open, and appends each number that it is given. Says what became of that. */
 final class StoreUser implements AutoCloseable {
@@ -29,12 +31,25 @@ final class StoreUser implements AutoCloseable {
 
     /** Another program that answers each number by a line. */
     static StoreUser start(Class<?> main, String... arguments) throws IOException {
+        return launch("", main, arguments);
+    }
+
+    /** The same with the woven classes on its class path. */
+    static StoreUser startWoven(Class<?> main, String... arguments) throws IOException {
+        return launch(WovenClasses.WOVEN + File.pathSeparator, main, arguments);
+    }
+
+    Stream<String> answers() {
+        return answers.lines();
+    }
+
+    private static StoreUser launch(String first, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-Xshare:auto",
                 "-cp",
-                System.getProperty("java.class.path"),
+                first + System.getProperty("java.class.path"),
                 main.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)

@@ -2,6 +2,7 @@ package dev.reknit.jdbc;
 
 import java.util.List;
 import java.util.function.LongSupplier;
+
 /** A keyed durable object, as all class loaders know it. */
 public interface Wallet {
     /** A journaled call; returns the new sum. */

@@ -4,11 +4,13 @@ import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
@@ -20,6 +22,8 @@ final class Wire implements DataSource {
 
     private final DataSource database;
     private final AtomicInteger messages = new AtomicInteger();
+    private final AtomicLong bytesRead = new AtomicLong();
+    private volatile boolean countsBytes;
     private volatile int cutAt;
     private volatile boolean cutBehind;
     private volatile boolean cutForGood;
@@ -32,6 +36,16 @@ final class Wire implements DataSource {
 
     Wire(DataSource database) {
         this.database = database;
+    }
+
+    boolean isDown() {
+        return down;
+    }
+
+    /** Returns the total length of the binary columns that were read since the first call. */
+    long bytesRead() {
+        countsBytes = true;
+        return bytesRead.get();
     }
 
     /** How many messages were sent so far. */
@@ -128,6 +142,12 @@ final class Wire implements DataSource {
             if (isMessage && message == cutAt) {
                 end();
                 throw cut(connection);
+            }
+            if (result instanceof byte[] bytes) {
+                bytesRead.addAndGet(bytes.length);
+            }
+            if (countsBytes && result instanceof ResultSet rows) {
+                return proxy(ResultSet.class, rows, connection);
             }
             return result instanceof Statement statement
                     ? proxy((Class<Statement>) method.getReturnType(), statement, connection)

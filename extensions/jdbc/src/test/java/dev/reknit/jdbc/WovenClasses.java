@@ -16,7 +16,7 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 /** Loads the classes of a package as the build leaves them that weaves a program. */
 final class WovenClasses extends URLClassLoader {
     private static final String PACKAGE = "dev.reknit.jdbc.woven.";
-    private static final Path WOVEN = weave();
+    static final Path WOVEN = weave();
 
     private WovenClasses(URL woven) {
         super(new URL[] {woven}, WovenClasses.class.getClassLoader());
@@ -25,9 +25,7 @@ final class WovenClasses extends URLClassLoader {
     /** An object of one of them, as something that all loaders know; of classes of its own, as another process has them. */
     static <T> T make(Class<T> type, String name) {
         try {
-            return type.cast(load(name)
-                    .getDeclaredConstructor()
-                    .newInstance());
+            return type.cast(load(name).getDeclaredConstructor().newInstance());
         } catch (ReflectiveOperationException e) {
             throw new AssertionError(e);
         }

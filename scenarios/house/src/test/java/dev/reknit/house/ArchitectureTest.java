@@ -262,7 +262,7 @@ class ArchitectureTest {
         arrows.put("state.collections", Set.of("state"));
         arrows.put("state.marked.bytebuddy", Set.of("state"));
         arrows.put("state.tracked.bytebuddy", Set.of("state"));
-        arrows.put("store", Set.of("", "config", "event", "lock"));
+        arrows.put("store", Set.of("", "config", "event", "lock", "time"));
         arrows.put("store.internal", Set.of("", "store"));
         arrows.put("backup", Set.of("", "event", "store", "store.internal", "time"));
         arrows.put("encoding", Set.of("", "state", "state.collections"));

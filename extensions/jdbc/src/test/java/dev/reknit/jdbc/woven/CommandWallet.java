@@ -1,25 +1,41 @@
 package dev.reknit.jdbc.woven;
 
-import java.util.ArrayList;
 import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
-import java.util.List;
 import dev.reknit.jdbc.Wallet;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Logs its calls as commands. */
 @Checkpointed(journal = JournalMode.CALLS)
 public class CommandWallet implements Wallet {
-    @Key private final String key;
+    @Key
+    private final String key;
+
     private final List<Long> amounts = new ArrayList<>();
     private long sum;
 
-    public CommandWallet(String key) { this.key = key; }
+    public CommandWallet(String key) {
+        this.key = key;
+    }
 
-    @Override @Journaled public long add(long amount) { amounts.add(amount);  return sum += amount; }
+    @Override
+    @Journaled
+    public long add(long amount) {
+        amounts.add(amount);
+        return sum += amount;
+    }
 
-    @Override public void addUnjournaled(long amount) { amounts.add(amount); sum += amount; }
+    @Override
+    public void addUnjournaled(long amount) {
+        amounts.add(amount);
+        sum += amount;
+    }
 
-    @Override public List<Long> amounts() { return List.copyOf(amounts); }
+    @Override
+    public List<Long> amounts() {
+        return List.copyOf(amounts);
+    }
 }

@@ -38,11 +38,25 @@ final class FencingTokens {
     /** The highest token of a keyed lock that was in the log when it was read. */
     private volatile long keyedFloor;
 
+    private volatile boolean byKey;
+
     private record Token(long number, long position) {}
 
     FencingTokens(Store store, Environment environment) {
         this.store = store;
         this.environment = environment;
+    }
+
+    /**
+     * Keeps a token for each key, until its record is pruned. This is for an object that moves between processes, where
+     * the holders of different keys overlap with its loading.
+     */
+    void fenceByKey() {
+        byKey = true;
+    }
+
+    private static boolean isOfOneKey(String name) {
+        return !name.equals(KeyedLockNames.tokenName(name));
     }
 
     static boolean isToken(int type, ByteBuffer data) {
@@ -60,7 +74,8 @@ final class FencingTokens {
             }
         });
         if (isFirst) {
-            highest.forEach((name, token) -> LeaseRegistry.of(environment).goOnAbove(name, token.number()));
+            highest.forEach((name, token) ->
+                    LeaseRegistry.of(environment).goOnAbove(KeyedLockNames.tokenName(name), token.number()));
             keyedFloor =
                     highest.getOrDefault(KeyedLockNames.ALL, new Token(0, 0)).number();
             complete = true;
@@ -105,11 +120,12 @@ final class FencingTokens {
     }
 
     private long admit(String name, long token) {
-        Token known = highest.get(KeyedLockNames.tokenName(name));
+        String stored = byKey ? name : KeyedLockNames.tokenName(name);
+        Token known = highest.get(stored);
         if (known == null || known.number() < token) {
-            known = write(KeyedLockNames.tokenName(name), token);
+            known = write(stored, token);
         }
-        return KeyedLockNames.isKeyed(name) ? Math.max(token, keyedFloor) : known.number();
+        return KeyedLockNames.isKeyed(name) ? Math.max(byKey ? known.number() : token, keyedFloor) : known.number();
     }
 
     private Token write(String name, long number) {
@@ -129,6 +145,9 @@ final class FencingTokens {
         long last = 0;
         synchronized (this) {
             complete();
+            highest.entrySet()
+                    .removeIf(
+                            each -> isOfOneKey(each.getKey()) && each.getValue().position() < before);
             for (Map.Entry<String, Token> each : highest.entrySet()) {
                 Token token = each.getValue();
                 last = Math.max(

@@ -211,23 +211,21 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public Store add(String name, String own, Store store, @Nullable ClassLoader loader) {
-        return add(
-                own,
-                store,
-                sharedOnFailure.computeIfAbsent(
-                        name, any -> settings(name, loader).choice(ON_FAILURE, OnFailure.FAIL)));
-    }
-
-    /**
-     * The same with a given reaction to failure.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public Store add(String own, Store store, OnFailure onFailure) {
+        OnFailure onFailure = sharedOnFailure.computeIfAbsent(
+                name, any -> settings(name, loader).choice(ON_FAILURE, OnFailure.FAIL));
         NamedStore named = new NamedStore(own, store, onFailure, environment);
         synchronized (this) {
             return add(own, named);
         }
+    }
+
+    /**
+     * The same for an object that moves between processes. It never continues in memory, which a reload would discard.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public synchronized Store addMovable(String own, Store store) {
+        return add(own, new NamedStore(own, store, OnFailure.FAIL, environment).fencingByKey());
     }
 
     /** Closes one store; does nothing if there is none of that name. */

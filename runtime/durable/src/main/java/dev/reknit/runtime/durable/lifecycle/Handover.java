@@ -266,7 +266,7 @@ public final class Handover implements Residence {
 
     private boolean leaveIfIdle() {
         Ownership own = ownership;
-        if (own == null || durable.state() != DurableObject.State.READY || !durable.isSettled()) {
+        if (own == null || pins.get() > 0 || durable.state() != DurableObject.State.READY || !durable.isSettled()) {
             return false;
         }
         ownership = null; // First: a getter or a constructor announces itself, and then reads this.

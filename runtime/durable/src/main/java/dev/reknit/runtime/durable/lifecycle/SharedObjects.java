@@ -6,7 +6,6 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.metrics.StoreMeters;
 import dev.reknit.runtime.store.IoThread;
-import dev.reknit.runtime.store.OnFailure;
 import dev.reknit.runtime.store.SharedStore;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.SharedStore.Ownership;
@@ -98,7 +97,7 @@ public final class SharedObjects implements Viewed {
         this.meters = new StoreMeters(
                 environment.metrics(),
                 name,
-                () -> Math.min(1, sum(each -> each.isEnded() ? 1 : 0)),
+                () -> hasFailed() ? 1 : 0,
                 () -> Math.min(1, sum(each -> each.getOutage() != null ? 1 : 0)),
                 held::size,
                 () -> sum(StoreBean::getUnsaved));
@@ -130,9 +129,8 @@ public final class SharedObjects implements Viewed {
         ClassLoader loader = type.type().getClassLoader();
         Stores stores = Stores.of(environment);
         try {
-            // Changes that continued in memory would be lost by the next reload.
             Store named = isMovable
-                    ? stores.add(own, ownership.store(), OnFailure.FAIL)
+                    ? stores.addMovable(own, ownership.store())
                     : stores.add(name, own, ownership.store(), loader);
             Held acquired = new Held(DurableStore.open(own, named, environment, this), ownership, type);
             acquired.store.units().settle(other -> durables.store(other, loader));
@@ -321,7 +319,7 @@ public final class SharedObjects implements Viewed {
         return List.of(new StoreView(
                 name,
                 store.toString(),
-                sum(each -> each.isEnded() ? 1 : 0) > 0,
+                hasFailed(),
                 held.keySet().stream().map(Identity::toString).sorted().toList(),
                 sum(StoreBean::getUnsaved),
                 sum(StoreBean::getCheckpoints),
@@ -331,6 +329,12 @@ public final class SharedObjects implements Viewed {
                         .max()
                         .orElse(0),
                 0));
+    }
+
+    /** A movable object that was lost does not count, since its next call reloads it. */
+    private boolean hasFailed() {
+        return held.entrySet().stream()
+                .anyMatch(each -> each.getValue().store.store().failure() != null && handover(each.getKey()) == null);
     }
 
     private long sum(ToLongFunction<StoreBean> value) {
