@@ -1,9 +1,12 @@
 package dev.reknit.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.cli.Reknit;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.ReknitTest;
 import java.io.PrintWriter;
@@ -11,9 +14,11 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Durable objects in a database, as the command line shows and copies them. */
 @ReknitTest
@@ -67,6 +72,26 @@ class CommandLineTest {
         assertThat(run(0, "show", url + "#carts", "Account", "owner 2")).contains("balance = 7");
         assertThat(run(3, "show", url + "#carts")).contains("Which object? There are: ", "Account \"owner 1\"");
         assertThat(run(0, "verify", url + "#carts")).contains("Nothing is wrong.");
+    }
+
+    @Test
+    void sharedObject_showsItsHolder_andIsRepaired(Environment environment) {
+        Stores.of(environment).close();
+        environment.configuration().set("reknit.store.default.shared", "on");
+        environment.configuration().set("reknit.store.default.name", "carts");
+        Wallet wallet = (Wallet) Checkpoints.get(SharedNode.WALLET, "ann");
+        LongStream.of(1, 2, 4).forEach(wallet::add);
+        String object = "carts/" + SharedNode.WALLET.getName() + "/ann";
+        assertThat(run(0, "holders", url)).containsOnlyOnce("object " + object);
+        Stores.of(environment).close();
+        Program.run(
+                new DriverManagerDataSource(url),
+                "delete from reknit_piece where (folder, number) in (select id, version - 1 from reknit_object)");
+        run(1, "verify", url + "#carts");
+        assertThatThrownBy(() -> Checkpoints.get(SharedNode.WALLET, "ann")).isInstanceOf(StoreCorruptException.class);
+        run(0, "repair", url + "#" + object, "--yes");
+        assertThat(((Wallet) Checkpoints.get(SharedNode.WALLET, "ann")).add(8)).isEqualTo(9);
+        run(0, "verify", url + "#carts");
     }
 
     @Test

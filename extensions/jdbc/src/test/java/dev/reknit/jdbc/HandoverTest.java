@@ -78,6 +78,13 @@ class HandoverTest {
     }
 
     @Test
+    void inheritedMethodThatWouldNotReload_isRejected() {
+        assertThatThrownBy(() -> one.get(WovenClasses.load("Labelled$Parcel"), "ann"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("label", "@Checkpointed");
+    }
+
+    @Test
     void transientField_isResetByAReload() {
         Wallet.Rich here = one.get("ann");
         assertThat(here.cachedSum()).isZero();

@@ -10,7 +10,11 @@ import dev.reknit.runtime.state.Scope;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,9 @@ public final class ReadGate {
     /** The object that a thread has asked for, and reads. A scope is not always one with the lock. */
     private static final ThreadLocal<@Nullable Object> READ = new ThreadLocal<>();
 
+    /** These read the local state, since collections and loggers call them. */
+    private static final Set<String> LOCAL_NAMES = Set.of("toString", "hashCode", "equals");
+
     private final MethodHandles.Lookup lookup;
     private final Map<String, Reader> readers = new ConcurrentHashMap<>();
 
@@ -82,6 +89,29 @@ public final class ReadGate {
             gate.replicated = true;
         }
         return gate != null;
+    }
+
+    /**
+     * Returns a method that a class declares with neither a scope nor a gate; null if there is none.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static @Nullable Method unguardedMethod(Class<?> type) {
+        boolean hasGate = GATES.get(type).get() != null;
+        List<Method> methods = List.of(type.getDeclaredMethods());
+        for (Method method : methods) {
+            int modifiers = method.getModifiers();
+            boolean isOpen = (modifiers & (Modifier.STATIC | Modifier.PRIVATE | Modifier.ABSTRACT)) == 0
+                    && (!hasGate || Modifier.isNative(modifiers))
+                    && !method.isSynthetic()
+                    && !LOCAL_NAMES.contains(method.getName())
+                    && !method.getName().startsWith(GuardedMethod.BODY_PREFIX);
+            String body = GuardedMethod.BODY_PREFIX + method.getName();
+            if (isOpen && methods.stream().noneMatch(other -> other.getName().equals(body))) {
+                return method;
+            }
+        }
+        return null;
     }
 
     /** Whether a method has to leave its call to {@link #read}. Tells of one that reads {@linkplain EarlyReads early}. */

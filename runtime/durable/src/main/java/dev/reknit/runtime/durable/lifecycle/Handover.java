@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.ReadGate;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.state.InstanceLock;
@@ -66,9 +65,6 @@ public final class Handover implements Residence {
         this.ownership = shared.ownership(durable.identity());
         this.constructed = new ConstructedState(durable, self);
         lock.residence(this);
-        for (Class<?> each = self.getClass(); each != Object.class; each = each.getSuperclass()) {
-            ReadGate.switchOn(each);
-        }
     }
 
     /** Returns null unless an object is movable. */

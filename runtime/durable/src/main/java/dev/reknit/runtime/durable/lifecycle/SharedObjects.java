@@ -110,6 +110,9 @@ public final class SharedObjects implements Viewed {
 
     /** Returns an object's store, after acquiring it if necessary. It stays open until {@link #leave}. */
     DurableStore enter(DurableClass type, Identity identity, boolean isMovable) {
+        if (isMovable) {
+            MovableClasses.guard(type.type());
+        }
         return locked(identity, () -> {
             Held known = held.get(identity);
             return (known != null ? known : acquire(type, identity, isMovable)).store.enter();

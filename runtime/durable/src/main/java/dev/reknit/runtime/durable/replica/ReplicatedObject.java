@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.replica;
 
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.ReadGate;
 import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
@@ -25,7 +24,6 @@ import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.SharedStore.Member;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -40,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
     /** Who reads an object for these wants no answer from other machines. */
     private static final Set<String> LOCAL = Set.of("toString()", "hashCode()", "equals(Object)");
-
-    private static final Set<String> LOCAL_NAMES = Set.of("toString", "hashCode", "equals");
 
     private static final String REFUSED = "other machines have the object, too, and learn of @Journaled calls only;"
             + " annotate the method with that";
@@ -121,24 +117,12 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** A method that has neither a scope nor a {@link ReadGate} would read what is old here. */
     private static void guardReads(Class<?> type) {
         for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
-            boolean hasGate = ReadGate.switchOn(each);
-            List<Method> methods = List.of(each.getDeclaredMethods());
-            for (Method method : methods) {
-                int modifiers = method.getModifiers();
-                boolean isOpen = !Modifier.isStatic(modifiers)
-                        && !Modifier.isPrivate(modifiers)
-                        && !Modifier.isAbstract(modifiers)
-                        && (!hasGate || Modifier.isNative(modifiers))
-                        && !method.isSynthetic()
-                        && !LOCAL_NAMES.contains(method.getName())
-                        && !method.getName().startsWith(GuardedMethod.BODY_PREFIX);
-                String body = GuardedMethod.BODY_PREFIX + method.getName();
-                if (isOpen
-                        && methods.stream().noneMatch(other -> other.getName().equals(body))) {
-                    throw new IllegalStateException(type.getName() + " is to be on several machines, and its method "
-                            + method.getName() + " would not ask the others. See that " + each.getName()
-                            + " is @Checkpointed, and weave it with this version of Reknit");
-                }
+            ReadGate.switchOn(each);
+            Method method = ReadGate.unguardedMethod(each);
+            if (method != null) {
+                throw new IllegalStateException(type.getName() + " is to be on several machines, and its method "
+                        + method.getName() + " would not ask the others. See that " + each.getName()
+                        + " is @Checkpointed, and weave it with this version of Reknit");
             }
         }
     }

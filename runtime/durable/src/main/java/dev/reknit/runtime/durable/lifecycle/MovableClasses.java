@@ -1,0 +1,50 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.Key;
+import dev.reknit.runtime.durable.ReadGate;
+import dev.reknit.runtime.encoding.Saveable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.stream.Stream;
+
+/** Makes sure that every method which can reach the state of a movable object reacquires it first. */
+final class MovableClasses {
+    private static final ClassValue<Boolean> GUARDED = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+                ReadGate.switchOn(each);
+                Method method = hasMutableState(each) ? ReadGate.unguardedMethod(each) : null;
+                if (method != null) {
+                    throw new IllegalArgumentException(
+                            type.getName() + " cannot move between the processes of a shared store: its method "
+                                    + method.getName() + " would use an outdated state. Annotate " + each.getName()
+                                    + " with @Checkpointed, and weave it with this version of Reknit");
+                }
+            }
+            return true;
+        }
+    };
+
+    private MovableClasses() {}
+
+    /** @throws IllegalArgumentException if the class has a method that cannot be guarded */
+    static void guard(Class<?> type) {
+        GUARDED.get(type);
+    }
+
+    private static boolean hasMutableState(Class<?> type) {
+        return Saveable.class.isAssignableFrom(type)
+                && (Stream.of(type.getDeclaredFields()).anyMatch(MovableClasses::isMutable)
+                        || hasMutableState(type.getSuperclass()));
+    }
+
+    private static boolean isMutable(Field field) {
+        return (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                && !field.isSynthetic()
+                && !field.isAnnotationPresent(Ephemeral.class)
+                && !field.isAnnotationPresent(Key.class);
+    }
+}
