@@ -34,7 +34,7 @@ final class ObjectFolder implements RemoteFolder {
     /** Guards all mutable state, also that of the files. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final Map<String, File> files = new TreeMap<>();
+    private final Map<String, BufferedFile> files = new TreeMap<>();
     private List<OwnedObject.Write> buffered = new ArrayList<>();
     private int bufferedBytes;
     private long lastFile;
@@ -47,7 +47,7 @@ final class ObjectFolder implements RemoteFolder {
         }
     }
 
-    private List<File> load(Connection connection) throws SQLException {
+    private List<BufferedFile> load(Connection connection) throws SQLException {
         files.clear();
         return Sql.list(
                 connection,
@@ -58,10 +58,10 @@ final class ObjectFolder implements RemoteFolder {
                 owned.id());
     }
 
-    private File load(ResultSet row) throws SQLException {
-        File file = files.get(row.getString(2));
+    private BufferedFile load(ResultSet row) throws SQLException {
+        BufferedFile file = files.get(row.getString(2));
         if (file == null) {
-            file = new File(row.getLong(1), row.getString(2), row.getLong(3));
+            file = new BufferedFile(row.getLong(1), row.getString(2), row.getLong(3));
             file.saved = file.row();
             file.prefetched = file.size <= PREFETCHED_FILE_BYTES ? new byte[(int) file.size] : null;
             files.put(file.name, file);
@@ -107,7 +107,7 @@ final class ObjectFolder implements RemoteFolder {
     @Override
     public DataFile create(String name) throws IOException {
         change(() -> {
-            if (files.putIfAbsent(name, new File(++lastFile, name, 0)) != null) {
+            if (files.putIfAbsent(name, new BufferedFile(++lastFile, name, 0)) != null) {
                 throw new FileAlreadyExistsException(name);
             }
         });
@@ -119,8 +119,8 @@ final class ObjectFolder implements RemoteFolder {
         return locked(() -> existing(name));
     }
 
-    private File existing(String name) throws NoSuchFileException {
-        File file = files.get(name);
+    private BufferedFile existing(String name) throws NoSuchFileException {
+        BufferedFile file = files.get(name);
         if (file == null) {
             throw new NoSuchFileException(name);
         }
@@ -130,7 +130,7 @@ final class ObjectFolder implements RemoteFolder {
     @Override
     public void rename(String from, String to) throws IOException {
         change(() -> {
-            File file = existing(from);
+            BufferedFile file = existing(from);
             files.remove(from);
             if (files.containsKey(to)) {
                 delete(to);
@@ -157,7 +157,7 @@ final class ObjectFolder implements RemoteFolder {
     @Override
     public void sync() throws IOException {
         change(() -> {
-            files.values().forEach(File::saveRow);
+            files.values().forEach(BufferedFile::saveRow);
             List<OwnedObject.Write> writes = buffered;
             buffered = new ArrayList<>();
             bufferedBytes = 0;
@@ -202,7 +202,7 @@ final class ObjectFolder implements RemoteFolder {
         return owned.toString();
     }
 
-    private final class File implements DataFile {
+    private final class BufferedFile implements DataFile {
         private final long number;
         private String name;
         private volatile long size;
@@ -213,7 +213,7 @@ final class ObjectFolder implements RemoteFolder {
         private @Nullable FileRow saved;
         private byte @Nullable [] prefetched;
 
-        File(long number, String name, long size) {
+        BufferedFile(long number, String name, long size) {
             this.number = number;
             this.name = name;
             this.size = size;

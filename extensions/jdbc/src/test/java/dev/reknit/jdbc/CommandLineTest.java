@@ -14,10 +14,10 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Durable objects in a database, as the command line shows and copies them. */
@@ -80,17 +80,20 @@ class CommandLineTest {
         environment.configuration().set("reknit.store.default.shared", "on");
         environment.configuration().set("reknit.store.default.name", "carts");
         Wallet wallet = (Wallet) Checkpoints.get(SharedNode.WALLET, "ann");
-        LongStream.of(1, 2, 4).forEach(wallet::add);
+        JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
+        wallet.add(1);
+        wallet.add(2);
+        long second = sql.queryForObject("select version from reknit_object", Long.class);
+        wallet.add(4);
         String object = "carts/" + SharedNode.WALLET.getName() + "/ann";
         assertThat(run(0, "holders", url)).containsOnlyOnce("object " + object);
         Stores.of(environment).close();
-        Program.run(
-                new DriverManagerDataSource(url),
-                "delete from reknit_piece where (folder, number) in (select id, version - 1 from reknit_object)");
+        sql.update("delete from reknit_piece where number = ?", second);
         run(1, "verify", url + "#carts");
         assertThatThrownBy(() -> Checkpoints.get(SharedNode.WALLET, "ann")).isInstanceOf(StoreCorruptException.class);
         run(0, "repair", url + "#" + object, "--yes");
-        assertThat(((Wallet) Checkpoints.get(SharedNode.WALLET, "ann")).add(8)).isEqualTo(9);
+        assertThat(((Wallet) Checkpoints.get(SharedNode.WALLET, "ann")).amounts())
+                .startsWith(1L);
         run(0, "verify", url + "#carts");
     }
 

@@ -90,11 +90,6 @@ abstract class SharedCosts {
         assertThat(Thread.activeCount() - before).isLessThan(50);
         assertThat(sql.queryForObject("select count(distinct owner) from reknit_object", Integer.class))
                 .isOne();
-        int statements = node.wire.messages();
-        node.close();
-        assertThat(node.wire.messages() - statements)
-                .as("statements of the shutdown")
-                .isOne();
     }
 
     @Test

@@ -38,21 +38,18 @@ final class FencingTokens {
     /** The highest token of a keyed lock that was in the log when it was read. */
     private volatile long keyedFloor;
 
-    private volatile boolean byKey;
+    /**
+     * Whether each key has a token, until its record is pruned. An object of a shared store needs that, because it moves
+     * while the holders of different keys overlap.
+     */
+    private final boolean byKey;
 
     private record Token(long number, long position) {}
 
     FencingTokens(Store store, Environment environment) {
         this.store = store;
+        this.byKey = store instanceof InlineStore;
         this.environment = environment;
-    }
-
-    /**
-     * Keeps a token for each key, until its record is pruned. This is for an object that moves between processes, where
-     * the holders of different keys overlap with its loading.
-     */
-    void fenceByKey() {
-        byKey = true;
     }
 
     private static boolean isOfOneKey(String name) {

@@ -55,11 +55,6 @@ final class NamedStore extends ForwardingStore {
         }
     }
 
-    NamedStore fencingByKey() {
-        tokens.fenceByKey();
-        return this;
-    }
-
     private boolean isInMemory() {
         return onFailure == OnFailure.MEMORY && store.failure() != null;
     }

@@ -225,7 +225,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public synchronized Store addMovable(String own, Store store) {
-        return add(own, new NamedStore(own, store, OnFailure.FAIL, environment).fencingByKey());
+        return add(own, new NamedStore(own, store, OnFailure.FAIL, environment));
     }
 
     /** Closes one store; does nothing if there is none of that name. */
