@@ -55,6 +55,7 @@
                         <extraArtifact>org.jetbrains.kotlin:fus-statistics-gradle-plugin:2.4.21:module</extraArtifact>
                         <extraArtifact>org.jetbrains.kotlin:fus-statistics-gradle-plugin:2.4.21:jar:gradle813</extraArtifact>
                         <extraArtifact>com.fasterxml.jackson.core:jackson-databind:2.15.1</extraArtifact>
+                        <extraArtifact>com.eed3si9n:sjson-new-core_2.13:0.10.1</extraArtifact>
                     </extraArtifacts>
                 </configuration>
                 <executions>

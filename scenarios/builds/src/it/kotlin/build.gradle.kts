@@ -21,3 +21,8 @@ application {
 tasks.test {
     testLogging.events("passed")
 }
+
+tasks.register<JavaExec>("runJar") {
+    classpath(tasks.jar, configurations.runtimeClasspath)
+    mainClass = application.mainClass
+}

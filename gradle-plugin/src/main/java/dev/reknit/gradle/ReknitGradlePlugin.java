@@ -75,7 +75,10 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                 });
         project.getTasks().named(sources.getClassesTaskName()).configure(task -> task.dependsOn(weave));
         // The nested action runs after those of other plugins, which may still add compilers.
-        project.afterEvaluate(first -> project.afterEvaluate(last -> replaceClasses(sources, compiled, weave)));
+        project.afterEvaluate(first -> project.afterEvaluate(last -> {
+            replaceClasses(sources, compiled, weave);
+            UnwovenKotlinClasses.excludeFromJar(project, sources);
+        }));
         return weave;
     }
 

@@ -117,10 +117,11 @@ class GradleTest {
     @Test
     void kotlin_isWovenWithJavaAndInTests() throws Exception {
         Path project = copy("kotlin");
-        assertThat(sandbox.gradle(project, "test run jar").success()).contains("count 1", "retries PASSED");
+        assertThat(sandbox.gradle(project, "test run runJar").success())
+                .contains("count 1", "count 2", "retries PASSED");
         edit(project.resolve("src/main/java/Item.java"), "+= 1", "+= 10");
-        assertThat(sandbox.gradle(project, "test run jar").success())
-                .contains("count 11", "retries PASSED", "Reusing configuration cache");
+        assertThat(sandbox.gradle(project, "test run runJar").success())
+                .contains("count 12", "count 22", "retries PASSED", "Reusing configuration cache");
     }
 
     @Test
