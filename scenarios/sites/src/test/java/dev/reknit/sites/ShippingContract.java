@@ -3,6 +3,7 @@ package dev.reknit.sites;
 import static dev.reknit.sites.Terminal.reknit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.reknit.runtime.backup.BackupOptions;
 import dev.reknit.runtime.backup.BackupRepository;
@@ -85,6 +86,7 @@ public abstract class ShippingContract extends Places {
 
     @Test
     void expiredTerm_stopsNeitherShippingNorTakeover() throws IOException {
+        assumeTrue(SLOW || !ship().contains("://"), "waits 50 seconds for the heartbeat of a remote site");
         try (Program program = start("store", ship(), "ship.maxLoss=0s", "ship.restoreOnStart=on")) {
             Ledger ledger = ledger(program, "main");
             site.delete("term-1");

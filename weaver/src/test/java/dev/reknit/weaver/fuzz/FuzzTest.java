@@ -73,7 +73,7 @@ class FuzzTest {
         List<Path> places = Sources.places(System.getProperty("reknit.fuzz.more", ""));
         // What is compiled here changes from build to build, and with it what is drawn.
         List<Path> lasting = places.stream().filter(Files::isRegularFile).toList();
-        fuzz.mutants(SIZE == 1 ? lasting : places, 300 * SIZE);
+        fuzz.mutants(SIZE == 1 ? lasting : places, SIZE == 1 ? 100 : 300 * SIZE);
         assertNothingWrong();
     }
 

@@ -13,7 +13,7 @@ class GradientLimitTest {
 
     @Test
     void steadyOverload_settlesJustAboveTheCapacity() {
-        long base = System.nanoTime();
+        long base = Long.getLong("reknit.seed", System.nanoTime());
         for (long seed = base; seed < base + 40; seed++) {
             Random random = new Random(seed);
             int capacity = 1 + random.nextInt(60);

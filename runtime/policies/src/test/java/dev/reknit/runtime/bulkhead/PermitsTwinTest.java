@@ -16,7 +16,7 @@ class PermitsTwinTest {
 
     @Test
     void randomCalls_decideAsTheTwin() {
-        long base = System.nanoTime();
+        long base = Long.getLong("reknit.seed", System.nanoTime());
         for (long seed = base; seed < base + RUNS; seed++) {
             run(seed);
         }

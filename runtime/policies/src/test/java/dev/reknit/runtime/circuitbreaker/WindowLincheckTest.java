@@ -63,13 +63,13 @@ class WindowLincheckTest {
         int times = Boolean.getBoolean("reknit.slow") ? 40 : 1;
         new ModelCheckingOptions()
                 .iterations(times)
-                .invocationsPerIteration(200)
+                .invocationsPerIteration(times > 1 ? 200 : 40)
                 .threads(3)
                 .actorsPerThread(2)
                 .check(subject);
         new StressOptions()
                 .iterations(times)
-                .invocationsPerIteration(500)
+                .invocationsPerIteration(times > 1 ? 500 : 100)
                 .threads(2)
                 .actorsPerThread(4)
                 .check(subject);

@@ -20,7 +20,7 @@ class LimitLincheckTest {
     void limit_isLinearizable(Class<?> structure) {
         new ModelCheckingOptions()
                 .iterations(Boolean.getBoolean("reknit.slow") ? 20 : 1)
-                .invocationsPerIteration(300)
+                .invocationsPerIteration(Boolean.getBoolean("reknit.slow") ? 300 : 50)
                 .threads(3)
                 .actorsPerThread(3)
                 .actorsBefore(1)

@@ -30,7 +30,7 @@ class LimitTest {
 
     @Test
     void fixed_rejectsOnlyIfAsManyWereLetInWithinTheLastWindow() {
-        long base = System.nanoTime();
+        long base = Long.getLong("reknit.seed", System.nanoTime());
         for (long seed = base; seed < base + 500; seed++) {
             Random random = new Random(seed);
             int value = 1 + random.nextInt(5);

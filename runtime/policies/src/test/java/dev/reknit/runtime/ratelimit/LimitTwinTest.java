@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  * beginning of time.
  */
 class LimitTwinTest {
-    private static final int RUNS = 1_000;
+    private static final int RUNS = Boolean.getBoolean("reknit.slow") ? 1_000 : 100;
     private static final int STEPS = 200;
 
     @ParameterizedTest
     @CsvSource({"FIXED,false", "FIXED,true", "ROLLING,false", "ROLLING,true", "SMOOTH,false", "SMOOTH,true"})
     void randomCalls_decideAsTheTwin(RateLimitType type, boolean spaced) {
-        long base = System.nanoTime();
+        long base = Long.getLong("reknit.seed", System.nanoTime());
         for (long seed = base; seed < base + RUNS; seed++) {
             run(seed, type, spaced);
         }

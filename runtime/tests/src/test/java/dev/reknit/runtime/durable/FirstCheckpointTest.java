@@ -88,7 +88,7 @@ class FirstCheckpointTest {
         CrashSuite suite = CrashSuite.of(Counting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
                 ? suite.seeds(0, 12).run()
-                : suite.seeds(0, 2).operations(2).secondCrashes(60).run();
+                : suite.seeds(0, 2).operations(5).secondCrashes(120).run();
         assertThat(report.operations()).isGreaterThan(30);
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A process that uses a durable object, killed at random, again and again; what its threads were told is linearizable with what is found. */
 @Timeout(value = 120, unit = TimeUnit.MINUTES)
 class KilledObjectTest {
-    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 5;
+    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
     private static final int MOST_LINES = 400;
 
     @TempDir

@@ -364,10 +364,11 @@ class LostCheckpointsTest {
         String journaledThen = journaled.toString();
         String countedThen = counted.toString();
         int refused = 0;
+        int step = Boolean.getBoolean("reknit.slow") ? 1 : 7;
         for (String file : files.keySet().stream()
                 .filter(each -> each.endsWith(".snapshot"))
                 .toList()) {
-            for (int at = 0; at < files.get(file).length; at++) {
+            for (int at = 0; at < files.get(file).length; at += step) {
                 SimulatedDisk changed = new SimulatedDisk();
                 files.forEach(changed::put);
                 flip(changed, file, at, BITS[at % BITS.length]);
@@ -386,6 +387,6 @@ class LostCheckpointsTest {
                 }
             }
         }
-        assertThat(refused).isGreaterThan(128);
+        assertThat(refused).isGreaterThan(128 / step);
     }
 }

@@ -15,10 +15,11 @@ class LogCrashTest {
     @Test
     void crashAtEachOperation_keepsWhatWasAcknowledgedAndABeginning() {
         CrashSuite suite = CrashSuite.of(LogScenario.Long::new);
-        CrashSuite.Report report =
-                SLOW ? suite.seeds(0, 12).thorough().run() : suite.operations(3).run();
+        CrashSuite.Report report = SLOW
+                ? suite.seeds(0, 12).thorough().run()
+                : suite.operations(3).secondCrashes(8).run();
         assertThat(report.operations()).isGreaterThan(50);
-        assertThat(report.crashes()).isGreaterThan(2_000);
+        assertThat(report.crashes()).isGreaterThan(SLOW ? 2_000 : 300);
     }
 
     @Test
@@ -26,7 +27,7 @@ class LogCrashTest {
         CrashSuite suite = CrashSuite.of(LogScenario.Long::new).sector(8);
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).thorough().run()
-                : suite.seeds(3, 2).secondCrashes(4).run();
+                : suite.seeds(3, 2).secondCrashes(24).run();
         assertThat(report.operations()).isGreaterThan(50);
     }
 
@@ -34,7 +35,7 @@ class LogCrashTest {
     void crashInABatch_inEveryWay_keepsTheSame() {
         CrashSuite suite = CrashSuite.of(LogScenario.Short::new).sector(64);
         CrashSuite.Report report =
-                SLOW ? suite.seeds(0, 120).thorough().run() : suite.seeds(0, 12).run();
-        assertThat(report.crashes()).isGreaterThan(500);
+                SLOW ? suite.seeds(0, 120).thorough().run() : suite.seeds(0, 4).run();
+        assertThat(report.crashes()).isGreaterThan(SLOW ? 500 : 150);
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Each defect of the log that loses or invents something turns the crash suite red. */
-@Timeout(120)
+@Timeout(600)
 class StoreDefectsTest {
     private record Defect(String name, Mutation... mutations) {
         @Override

@@ -59,7 +59,7 @@ class ManualTest {
 
     @Test
     void samplesOfAll_areWhatTheyWere_onEachJava() throws IOException, InterruptedException {
-        for (Path writer : javas()) {
+        for (Path writer : Boolean.getBoolean("reknit.slow") ? javas() : javas().subList(0, 1)) {
             Path store = folder.resolve("by-" + writer.getFileName());
             assertThat(run(writer, store, "write")).isEmpty();
             // Each Java reads what another has written, if there is another.

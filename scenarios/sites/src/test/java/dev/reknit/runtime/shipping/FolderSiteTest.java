@@ -23,7 +23,7 @@ class FolderSiteTest extends SiteContract {
 
     @Override
     int sample() {
-        return 5;
+        return 11;
     }
 
     @Nested

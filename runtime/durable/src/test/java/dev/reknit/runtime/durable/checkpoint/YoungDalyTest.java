@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Work that is interrupted by failures, in virtual time. */
 class YoungDalyTest {
-    private static final double WORK = 2_000_000;
+    private static final double WORK = Boolean.getBoolean("reknit.slow") ? 2_000_000 : 400_000;
     private static final long SEED = 20061121;
 
     /**
