@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,14 @@ final class UnknownFields {
     /** Spares all others the look-up. */
     private static volatile boolean any;
 
+    /** The look-up allocates, so classes that never had such fields skip it too. */
+    private static final ClassValue<AtomicBoolean> AFFECTED = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean();
+        }
+    };
+
     private final List<Shape.Field> fields;
     private final @Nullable Object[] values;
 
@@ -35,13 +44,14 @@ final class UnknownFields {
     private record Key(Serializer serializer, List<Shape.Field> fields) {}
 
     static void keep(Object object, List<Shape.Field> fields, @Nullable Object[] values) {
+        AFFECTED.get(object.getClass()).set(true);
         any = true;
         Retained.CACHE.put(object, new UnknownFields(fields, values));
     }
 
     /** The serializer of an object: that of its class, or if something is kept for it, one that writes that, too. */
     static Serializer serializer(Serializer serializer, Object object) {
-        if (!any) {
+        if (!any || !AFFECTED.get(object.getClass()).get()) {
             return serializer;
         }
         UnknownFields kept = Retained.CACHE.getIfPresent(object);

@@ -136,6 +136,8 @@ class ManyCallsTest {
 
     @Test
     void commitOfAFieldAndAKey_allocatesNothing() {
+        // The removed field of another class must cost this one nothing.
+        new FieldEvolutionTest().fieldThatComesBack_hasWhatItHad();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (World ignored = world()) {
             Tally tally = new Tally();
