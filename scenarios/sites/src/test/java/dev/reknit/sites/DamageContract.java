@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Mixes calls, checkpoints, backups, retention, shipping and restarts with damage to one file at a time, in the store,
@@ -40,6 +41,7 @@ public abstract class DamageContract extends Places {
     private int folders;
 
     @Test
+    @Timeout(value = 3_600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // On SFTP, each round logs in many times.
     void anyOneFileIsDamagedOrLost_goodStateIsRestorableAndTheDamageReported() throws IOException {
         NAMES.forEach(each -> acknowledged.put(each, new ArrayList<>()));
         for (int round = 0; round < Integer.getInteger("rounds", SLOW ? 60 : 3); round++) {

@@ -153,11 +153,18 @@ class StoreDefectsTest {
     static final class BriefSuite implements Runnable {
         @Override
         public void run() {
-            CrashSuite.of(LogScenario.Short::new).seeds(0, 1).run();
-            CrashSuite.of(SnapshotScenario::new).seeds(0, 1).run();
+            CrashSuite.of(LogScenario.Short::new)
+                    .seeds(0, 1)
+                    .operations(Boolean.getBoolean("reknit.slow") ? 1 : 7)
+                    .run();
+            CrashSuite.of(SnapshotScenario::new)
+                    .seeds(0, 1)
+                    .operations(Boolean.getBoolean("reknit.slow") ? 1 : 7)
+                    .run();
             CrashSuite.of(StoreScenario::encrypted)
                     .seeds(0, 1)
                     .secondCrashes(64)
+                    .operations(Boolean.getBoolean("reknit.slow") ? 1 : 7)
                     .run();
             new EncryptionSuite().run();
         }

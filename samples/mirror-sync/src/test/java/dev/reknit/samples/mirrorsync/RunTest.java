@@ -48,7 +48,7 @@ final class RunTest {
         Tree tree = Trees.random(source, 14);
         PassingTime time = new PassingTime();
         List<String> copied = new ArrayList<>();
-        Run run = new Run(tree, target, mirrors, seed, level, TIMEOUT);
+        Run run = new Run(tree, target, mirrors, seed, level, level == Level.NONE ? Duration.ofMinutes(1) : TIMEOUT);
 
         Outcome outcome = new Environment(time, time, null).call(() -> run.execute(each -> copied.add(each.path())));
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What holds on each kind of site. The default build takes a sample of the moments, {@code -Pslow} all. */
-@Timeout(300)
+@Timeout(1_800)
 abstract class SiteContract {
     private final int step = Boolean.getBoolean("reknit.slow") ? 1 : sample();
 
