@@ -40,6 +40,18 @@ import org.springframework.core.PriorityOrdered;
 final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
     private static final String TRANSACTION = "org.springframework.transaction.interceptor.TransactionInterceptor";
 
+    /** Cached, because Spring asks about every method of every bean. */
+    private static final ClassValue<Boolean> BY_ASPECTJ = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return WeavingCheck.isByAspectJ(type);
+            } catch (LinkageError missingOptionalType) {
+                return false;
+            }
+        }
+    };
+
     private final ConfigurableListableBeanFactory beans;
     private final Transactions transactions;
     private final MethodInterceptor advice = this::invoke;
@@ -130,7 +142,8 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
             }
             Method method = AopUtils.getMostSpecificMethod(called, target);
             Declared declared = Declared.of(method);
-            if (!declared.isGuarded()
+            if (!(declared.isWoven() || BY_ASPECTJ.get(method.getDeclaringClass()))
+                    || !declared.isGuarded()
                     || (ofProxy != null
                             && ofProxy.contains(PolicyAdvisor.this)
                             && pointcut.getMethodMatcher().matches(called, target))) {
@@ -153,10 +166,8 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
                         + " would share one transaction; use a TransactionalOperator in its body, or move"
                         + " the policies to its caller");
             }
-            if ((transactional || async)
-                    && !declared.isWoven()
-                    && WeavingCheck.isByAspectJ(method.getDeclaringClass())
-                    && reported.add(method)) {
+            if ((transactional || async) && !declared.isWoven() && reported.add(method)) {
+
                 SpringCode code =
                         transactional ? SpringCode.SPRING_TRANSACTION_SHARED : SpringCode.SPRING_ASYNC_NOT_BLOCKING;
                 Environment.system().publish(code.with(target.getName(), method.getName()));

@@ -25,11 +25,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.regex.Matcher;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,9 +131,11 @@ public final class GuardedMethod implements Guarded {
     }
 
     static String describe(Method method) {
-        return Arrays.stream(method.getParameterTypes())
-                .map(Class::getSimpleName)
-                .collect(Collectors.joining(",", method.getName() + "(", ")"));
+        StringJoiner text = new StringJoiner(",", method.getName() + "(", ")");
+        for (Class<?> each : method.getParameterTypes()) {
+            text.add(each.getSimpleName());
+        }
+        return text.toString();
     }
 
     @Override

@@ -327,7 +327,10 @@ public final class Selection {
     /** The code of a lambda is a method of the class around it, and is guarded there. */
     private void lookAtLambdas() {
         for (ClassModel.Lambda each : type.lambdas()) {
-            look(each, origins.find(each));
+            List<Applied> applied = origins.find(each);
+            if (!applied.isEmpty()) {
+                look(each, applied);
+            }
         }
     }
 
@@ -339,7 +342,7 @@ public final class Selection {
                 : null;
         boolean known =
                 body != null && methods.stream().anyMatch(each -> each.method().equals(body));
-        if (applied.isEmpty() || known) {
+        if (known) {
             return;
         }
         if (body == null) {
