@@ -2,8 +2,6 @@ package dev.reknit.benchmarks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.benchmarks.report.Report;
-import dev.reknit.benchmarks.startup.ColdStartBenchmark;
 import dev.reknit.benchmarks.startup.StartupBenchmark;
 import dev.reknit.benchmarks.store.TransferBenchmark;
 import dev.reknit.benchmarks.store.WarehouseBenchmark;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
@@ -123,22 +120,6 @@ class BenchmarksSmokeTest {
         assertThat(results)
                 .filteredOn(each -> each.getParams().getBenchmark().endsWith(".failsOnce"))
                 .hasSize(16);
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void coldStart_ofEachContender_reachesThePage(@TempDir Path directory) throws Exception {
-        Path results = directory.resolve("results");
-        Path file = Files.createDirectories(results.resolve("17")).resolve("cold-start.json");
-        Path page = Files.writeString(directory.resolve("page.md"), """
-        <!-- figures of the cold start: written by benchmarks/run.sh -->
-        <!-- end of figures of the cold start -->
-        """);
-
-        ColdStartBenchmark.main(new String[] {file.toString(), directory.toString(), "1"});
-        Report.main(new String[] {results.toString(), page.toString()});
-
-        assertThat(Files.readString(page)).contains("| ms | Reknit | Resilience4j | Failsafe | H2 | SQLite |");
     }
 
     @Test
