@@ -24,6 +24,9 @@ import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentation;
  * What clients have asked, what they were answered, and what came before what. Lincheck's verifier says whether one object could have answered so. Safe for use by several threads.
  */
 final class History {
+/** Instead of an amount: removes the object, so that the sum starts from zero. */
+static final int REMOVE = -1;
+
     static {
         beginVerifying();
     }
@@ -51,13 +54,13 @@ final class History {
 
         /** Adds an amount, and returns the sum. */
         public int add(int amount) {
-            sum += amount;
+            sum = amount == REMOVE ? 0 : sum + amount;
             return sum;
         }
 
         /** The same where nobody knows the answer. */
         public void addUnanswered(int amount) {
-            sum += amount;
+            add(amount);
         }
 
         /** The sum. */

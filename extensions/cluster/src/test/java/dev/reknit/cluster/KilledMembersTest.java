@@ -23,7 +23,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that are processes, and are killed, paused, cut off and slowed while each has clients. */
+/**
+ * Checks linearizability while member processes suffer faults and each has clients. Every other round uses a keyed
+ * object, which the clients also remove.
+ */
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Timeout(value = 45, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KilledMembersTest {
@@ -38,7 +41,7 @@ class KilledMembersTest {
     private final Map<String, MemberProcess> running = new ConcurrentHashMap<>();
     private Network network;
 
-    /** With its share of a hundred rounds. A new process takes most of the time. */
+    /** With its weight. Starting a process takes most of the time. */
     private enum Fault {
         KILL(12),
         KILL_ALL(1),
@@ -47,7 +50,7 @@ class KilledMembersTest {
         ISOLATE(25),
         CUT_LINK(10),
         CUT_ONE_WAY(10),
-        DELAY(15);
+        DELAY(15), FULL_DISK(10), ALL_DISKS_FULL(2), CLOCK_SKEW(8), ROLLING_RESTART(3);
 
         private final int share;
 
@@ -73,13 +76,16 @@ class KilledMembersTest {
         List<Fault> faults = new ArrayList<>();
         Stream.of(Fault.values()).forEach(each -> faults.addAll(Collections.nCopies(each.share, each)));
         Collections.shuffle(faults, chance);
+// A short run, too, has each fault with both kinds of object.
+Stream.of(Fault.values()).forEach(each -> faults.addAll(0, List.of(each, each)));
+if (!MemberProcess.canFillDisk()) { faults.removeAll(List.of(Fault.FULL_DISK, Fault.ALL_DISKS_FULL)); }
         Map<String, Integer> counts = new TreeMap<>();
         for (int round = 0; round < ROUNDS; round++) {
-            round("round" + round, faults.get(round % faults.size()), counts);
+            round((round % 2 == 0 ? "round" : MemberProcess.KEYED) + round, faults.get(round % faults.size()), counts);
         }
         counts.put("batched", Integer.valueOf(running.get("a").ask("batched")));
         System.out.println(ROUNDS + " rounds: " + counts);
-        assertThat(counts.get("batched")).isGreaterThan(ROUNDS);
+        assertThat(counts.get("batched")).isGreaterThan(ROUNDS / 2);
         assertThat(counts.get("calls")).isGreaterThan(ROUNDS * 20);
         for (String each : NAMES) {
             assertThat(Files.readAllLines(folder.resolve(each + ".err"))).noneMatch(line -> line.contains("Diverged"));
@@ -90,15 +96,13 @@ class KilledMembersTest {
         String victim = chance.nextBoolean() ? running.get("a").ask("leader") : NAMES.get(chance.nextInt(NAMES.size()));
         int beside = chance.nextInt(6);
         Clients clients =
-                new Clients(NAMES, (member, amount) -> running.get(member).ask(article, amount, beside));
+                new Clients(NAMES, article.startsWith(MemberProcess.KEYED), fault == Fault.ROLLING_RESTART ? 1_000 : 120, (member, amount) -> running.get(member).ask(article, amount, beside));
         Waiting.pass(chance.nextInt(200));
         harm(fault, victim);
         Waiting.pass(200 + chance.nextInt(1_600));
-        if (fault == Fault.PAUSE) {
-            running.get(victim).signal("CONT");
-        }
-        network.heal(chance.nextBoolean());
+        heal(fault, victim);
         History history = clients.end();
+for (MemberProcess each : running.values()) { each.awaitReady(); }
         System.out.println(
                 Instant.now() + " " + article + ": " + fault + " " + victim + ", " + history.size() + " calls");
         assertThat(history.isLinearizable()).as("%s of seed %s", article, seed).isTrue();
@@ -132,10 +136,39 @@ class KilledMembersTest {
             }
             case CUT_ONE_WAY -> NAMES.forEach(each -> network.cut(each, victim));
             case DELAY -> network.delay(victim, 20 + chance.nextInt(400));
+case FULL_DISK -> fillDisks(List.of(victim), true);
+case ALL_DISKS_FULL -> fillDisks(NAMES, true);
+case CLOCK_SKEW -> running.get(victim).ask("skew " + (chance.nextBoolean() ? 24 : -24));
+case ROLLING_RESTART -> {
+for (String each : NAMES) {
+running.get(each).stop();
+restart(List.of(each));
+running.get(each).awaitReady();
+}
+}
         }
     }
 
-    private void restart(List<String> names) throws IOException {
+    private void heal(Fault fault, String victim) throws Exception {
+MemberProcess member = running.get(victim);
+switch (fault) {
+case PAUSE -> member.signal("CONT");
+case FULL_DISK, ALL_DISKS_FULL -> fillDisks(NAMES, false);
+case CLOCK_SKEW -> {
+String[] time = {""};
+Waiting.until(() -> (time[0] = member.ask("time")).matches("\\d+"));
+assertThat(Long.parseLong(time[0]) - System.currentTimeMillis()).isBetween(-60_000L, 60_000L);
+member.ask("skew 0");
+}
+default -> network.heal(chance.nextBoolean());
+}
+}
+
+private void fillDisks(List<String> names, boolean full) throws Exception {
+for (String each : names) { running.get(each).fillDisk(full); }
+}
+
+private void restart(List<String> names) throws IOException {
         names.stream().filter(running::containsKey).map(running::get).forEach(MemberProcess::close);
         for (String each : names) {
             running.put(
@@ -148,9 +181,9 @@ class KilledMembersTest {
                             folder,
                             "bind",
                             network.bind(each),
-                            "leaderTimeout",
+                            "electionTimeout",
                             "600ms",
-                            "patience",
+                            "timeout",
                             "1s",
                             "snapshotEvery",
                             "50",

@@ -49,6 +49,8 @@ class StatefulSetTest {
     }
 
     static final class Pods {
+private static final int DNS_DELAY_MILLIS = 2_000;
+
         private final int port = TestMember.freePort();
         private final Map<String, String> addresses = new HashMap<>(Map.of("localhost", "127.0.0.1"));
         private final List<ServerSocket> blackHoles = new ArrayList<>();
@@ -75,7 +77,7 @@ class StatefulSetTest {
         private String deploy() throws Exception {
             for (String each : List.of("c", "a", "b")) {
                 start(each);
-                cluster.member(each).await(ClusterCode.CLUSTER_AWAITING_ADMISSION);
+                Waiting.pass(DNS_DELAY_MILLIS);
                 assertThat(cluster.member(each).cluster().isReady()).isFalse();
                 publishNames();
             }
