@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -398,8 +399,14 @@ final class Node implements AutoCloseable {
                 .setListenersInNewConf(
                         listenersAfter.stream().map(Peer::forRatis).toList())
                 .build();
-        var unused =
-                check(server().setConfiguration(new SetConfigurationRequest(client, id(), group, number(), change)));
+        CompletableFuture<RaftClientReply> reply =
+                server().setConfigurationAsync(new SetConfigurationRequest(client, id(), group, number(), change));
+        // Ratis learns a newcomer's progress only from entries that it accepts. After a failed attempt it may have them
+        // all, and an idle cluster would wait for it forever.
+        while (Connections.await(reply.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS)) == null) {
+            var unused = append(Command.nothing().encoded());
+        }
+        var unused = check(Connections.await(reply));
     }
 
     void handOver(Peer to) throws IOException {

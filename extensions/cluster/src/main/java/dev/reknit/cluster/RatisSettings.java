@@ -24,6 +24,8 @@ final class RatisSettings {
     /** A member that has just started has nobody to wait for. */
     private static final long FIRST_MILLIS = 1_000;
 
+    private static final long NEWCOMER_MILLIS = 10_000;
+
     private RatisSettings() {}
 
     private static TimeDuration millis(long millis) {
@@ -70,6 +72,8 @@ final class RatisSettings {
     private static void times(RaftProperties to, long leaderMillis) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(to, millis(leaderMillis / 2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(to, millis(leaderMillis));
+        // A newcomer may be slow to answer while its JVM starts. The default is three election timeouts.
+        RaftServerConfigKeys.setStagingTimeout(to, millis(3 * leaderMillis + NEWCOMER_MILLIS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(to, millis(Math.min(leaderMillis, FIRST_MILLIS) / 2));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(to, millis(Math.min(leaderMillis, FIRST_MILLIS)));
         // A leader that has lost its majority may be the only one that can be elected when that is back.

@@ -21,20 +21,22 @@ final class Clients {
     private final List<String> names;
     private final Through members;
     private final boolean removes;
-private final int maxPauseMillis;
-private volatile boolean over;
+    private final int maxPauseMillis;
+    private volatile boolean over;
 
     /** Adds an amount through a member, or with 0 reads; gives the sum. */
     interface Through {
         int ask(String member, int amount);
     }
 
-    Clients(List<String> names, Through members) { this(names, false, 120, members); }
+    Clients(List<String> names, Through members) {
+        this(names, false, 120, members);
+    }
 
-/** With {@code removes}, some writes are {@link History#REMOVE}. Longer pauses spread the calls over a long fault. */
-Clients(List<String> names, boolean removes, int maxPauseMillis, Through members) {
-this.removes = removes;
-this.maxPauseMillis = maxPauseMillis;
+    /** With {@code removes}, some writes are {@link History#REMOVE}. Longer pauses spread the calls over a long fault. */
+    Clients(List<String> names, boolean removes, int maxPauseMillis, Through members) {
+        this.removes = removes;
+        this.maxPauseMillis = maxPauseMillis;
         this.names = names;
         this.members = members;
         for (String each : names) {
@@ -47,7 +49,7 @@ this.maxPauseMillis = maxPauseMillis;
         boolean writes = writer;
         for (int i = 0; i < MOST_CALLS && !over; i++) {
             int number = amounts.incrementAndGet();
-int amount = removes && number % 7 == 0 ? History.REMOVE : number;
+            int amount = removes && number % 7 == 0 ? History.REMOVE : number;
             long began = history.moment();
             try {
                 if (writes) {

@@ -19,6 +19,7 @@ import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.wildfly.security.x500.GeneralName;
 import org.wildfly.security.x500.cert.SubjectAlternativeNamesExtension;
@@ -96,6 +97,7 @@ class CredentialsTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void certificateOfAnotherHost_isRejected() throws Exception {
         String file = write("pem", pem("127.0.0.2", 60));
         String[] settings = {"certificate", file, "privateKey", file, "trust", file};

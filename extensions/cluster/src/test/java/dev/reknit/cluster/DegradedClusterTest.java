@@ -1,126 +1,146 @@
 package dev.reknit.cluster;
 
-import org.junit.jupiter.api.AfterEach;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.io.IOException;
-import java.nio.file.Files;
-import dev.reknit.runtime.store.ReplicatedStore;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.util.stream.Stream;
-import dev.reknit.runtime.durable.Checkpoints;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
-import org.apache.ratis.util.FileUtils;
-import org.junit.jupiter.api.Test;
-import dev.reknit.NoQuorumException;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.NoQuorumException;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.store.ReplicatedStore;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.util.FileUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Listeners and health checks under faults that take several timeouts to show. */
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Timeout(400)
 class DegradedClusterTest {
-private Network network;
-private TestCluster cluster;
+    private Network network;
+    private TestCluster cluster;
 
-@BeforeEach
-void start(@TempDir Path folder) throws Exception {
-network = new Network(List.of("a", "b", "c", "x", "y"));
-cluster = new TestCluster(folder, network.members().replaceAll(",x=.*", ""), each -> each.set("electionTimeout", "2s", "snapshotEvery", "10", "bind", network.bind(each.toString()))).startAll();
-}
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        network = new Network(List.of("a", "b", "c", "x", "y"));
+        cluster = new TestCluster(
+                        folder,
+                        network.members().replaceAll(",x=.*", ""),
+                        each -> each.set(
+                                "electionTimeout", "2s", "snapshotEvery", "10", "bind", network.bind(each.toString())))
+                .startAll();
+    }
 
-@AfterEach
-void stop() throws IOException {
-Pace.go();
-network.heal(true);
-cluster.close();
-network.close();
-}
+    @AfterEach
+    void stop() throws IOException {
+        Pace.go();
+        network.heal(true);
+        cluster.close();
+        network.close();
+    }
 
-private Stock listener(String name) throws Exception {
-Stock object = cluster.start(name, "role", "listener", "address", network.members().replaceAll(".*" + name + "=(\\d+).*", "$1"), "timeout", "8s");
-cluster.member(name).awaitReady();
-return object;
-}
+    private Stock listener(String name) throws Exception {
+        Stock object = cluster.start(
+                name,
+                "role",
+                "listener",
+                "address",
+                network.members().replaceAll(".*" + name + "=(\\d+).*", "$1"),
+                "timeout",
+                "8s");
+        cluster.member(name).awaitReady();
+        return object;
+    }
 
-@Test
-void listeners_surviveSnapshotsEvictionAndElections_butFormNoQuorum() throws Exception {
-cluster.member("a").cart("erased").write("private");
-erase("erased"); // Purges the log, so that listeners need a snapshot.
-cluster.object("a").put("bolt", 1);
-Stock x = listener("x");
-Stock y = listener("y");
-cluster.member("x").await(ClusterCode.CLUSTER_SNAPSHOT_INSTALLED);
-assertThat(x.put("bolt", 1)).isEqualTo(2);
+    @Test
+    void listeners_surviveSnapshotsEvictionAndElections_butFormNoQuorum() throws Exception {
+        cluster.member("a").cart("erased").write("private");
+        erase("erased"); // Purges the log, so that listeners need a snapshot.
+        cluster.object("a").put("bolt", 1);
+        Stock x = listener("x");
+        Stock y = listener("y");
+        cluster.member("x").await(ClusterCode.CLUSTER_SNAPSHOT_INSTALLED);
+        assertThat(x.put("bolt", 1)).isEqualTo(2);
 
-network.isolate("x");
-assertThat(y.put("bolt", 1)).isEqualTo(3);
-assertThatThrownBy(() -> x.left("bolt")).isInstanceOf(NoQuorumException.class);
-Waiting.until(() -> cluster.member("a").cluster().getMembers().size() == 4);
-assertThat(cluster.member("x").cluster().isReady()).isFalse();
-network.heal(true);
-cluster.member("x").awaitReady();
-assertThat(x.left("bolt")).isEqualTo(3);
+        network.isolate("x");
+        assertThat(y.put("bolt", 1)).isEqualTo(3);
+        assertThatThrownBy(() -> x.left("bolt")).isInstanceOf(NoQuorumException.class);
+        Waiting.until(() -> cluster.member("a").cluster().getMembers().size() == 4);
+        assertThat(cluster.member("x").cluster().isReady()).isFalse();
+        network.heal(true);
+        cluster.member("x").awaitReady();
+        assertThat(x.left("bolt")).isEqualTo(3);
 
-cluster.member("x").cart("second").write("confidential");
-erase("second");
-try (Stream<Path> files = Files.walk(cluster.folder("y"))) {
-for (Path each : files.filter(file -> file.getFileName().toString().startsWith("log_")).toList()) {
-assertThat(Files.readString(each, StandardCharsets.ISO_8859_1).contains("confidential")).isFalse();
-}
-}
+        cluster.member("x").cart("second").write("confidential");
+        erase("second");
+        try (Stream<Path> files = Files.walk(cluster.folder("y"))) {
+            for (Path each : files.filter(file -> file.getFileName().toString().startsWith("log_"))
+                    .toList()) {
+                assertThat(Files.readString(each, StandardCharsets.ISO_8859_1).contains("confidential"))
+                        .isFalse();
+            }
+        }
 
-cluster.end("a");
-assertThat(x.put("bolt", 1)).isEqualTo(4);
-cluster.end("b");
-assertThatThrownBy(() -> y.left("bolt")).isInstanceOf(NoQuorumException.class);
-assertThat(cluster.member("c").cluster().isHealthy()).isFalse();
+        cluster.end("a");
+        assertThat(x.put("bolt", 1)).isEqualTo(4);
+        cluster.end("b");
+        assertThatThrownBy(() -> y.left("bolt")).isInstanceOf(NoQuorumException.class);
+        assertThat(cluster.member("c").cluster().isHealthy()).isFalse();
 
-assertThat(cluster.start("a").put("bolt", 1)).isEqualTo(5);
-assertThat(y.left("bolt")).isEqualTo(5);
+        assertThat(cluster.start("a").put("bolt", 1)).isEqualTo(5);
+        assertThat(y.left("bolt")).isEqualTo(5);
 
-cluster.end("y"); // A dead listener must not block the replacement of a voter.
-FileUtils.deleteFully(cluster.folder("b"));
-assertThat(cluster.start("b").put("bolt", 1)).isEqualTo(6);
-assertThat(x.left("bolt")).isEqualTo(6);
-}
+        cluster.end("y"); // A dead listener must not block the replacement of a voter.
+        FileUtils.deleteFully(cluster.folder("b"));
+        assertThat(cluster.start("b").put("bolt", 1)).isEqualTo(6);
+        assertThat(x.left("bolt")).isEqualTo(6);
+    }
 
-private void erase(String key) throws Exception {
-TestMember a = cluster.member("a");
-a.in(() -> { Checkpoints.delete(a.type("Cart"), key); return null; });
-}
+    private void erase(String key) throws Exception {
+        TestMember a = cluster.member("a");
+        a.in(() -> {
+            Checkpoints.delete(a.type("Cart"), key);
+            return null;
+        });
+    }
 
-@Test
-void callThatDoesNotReturn_makesMembersUnhealthy() throws Exception {
-cluster.end("c");
-cluster.start("c", "timeout", "2s");
-TestMember c = cluster.member("c");
-cluster.object("a").put("bolt", 1);
-c.awaitReady();
+    @Test
+    void callThatDoesNotReturn_makesMembersUnhealthy() throws Exception {
+        cluster.end("c");
+        cluster.start("c", "timeout", "2s");
+        TestMember c = cluster.member("c");
+        cluster.object("a").put("bolt", 1);
+        c.awaitReady();
 
-Pace.hold();
-var unused = Waiting.beside(() -> cluster.object("a").slowly("bolt"));
-c.await(ClusterCode.CLUSTER_MEMBER_STALLED);
-assertThat(c.cluster().isHealthy() || c.cluster().isReady()).isFalse();
-assertThat(c.cluster().getProblem()).contains("applied no entry");
+        Pace.hold();
+        var unused = Waiting.beside(() -> cluster.object("a").slowly("bolt"));
+        c.await(ClusterCode.CLUSTER_MEMBER_STALLED);
+        assertThat(c.cluster().isHealthy() || c.cluster().isReady()).isFalse();
+        assertThat(c.cluster().getProblem()).contains("applied no entry");
 
-Pace.go();
-c.awaitReady();
-}
+        Pace.go();
+        c.awaitReady();
+    }
 
-@Test
-void snapshotThatCannotBeWritten_isReported_andTheMemberKeepsServing() throws Exception {
-cluster.end("c");
-cluster.start("c", "timeout", "8s");
-TestMember c = cluster.member("c");
-c.awaitReady();
-Files.createDirectories(cluster.folder("c").resolve(ReplicatedStore.id("default") + "/sm/unfinished.tmp/obstacle"));
+    @Test
+    void snapshotThatCannotBeWritten_isReported_andTheMemberKeepsServing() throws Exception {
+        cluster.end("c");
+        cluster.start("c", "timeout", "8s");
+        TestMember c = cluster.member("c");
+        c.awaitReady();
+        Files.createDirectories(
+                cluster.folder("c").resolve(ReplicatedStore.id("default") + "/sm/unfinished.tmp/obstacle"));
 
-Waiting.until(() -> cluster.object("a").put("bolt", 1) > 0 && !c.events(ClusterCode.CLUSTER_SNAPSHOT_FAILED).isEmpty());
+        Waiting.until(() -> cluster.object("a").put("bolt", 1) > 0
+                && !c.events(ClusterCode.CLUSTER_SNAPSHOT_FAILED).isEmpty());
 
-assertThat(cluster.object("c").put("nut", 1)).isEqualTo(1);
-}
+        assertThat(cluster.object("c").put("nut", 1)).isEqualTo(1);
+    }
 }

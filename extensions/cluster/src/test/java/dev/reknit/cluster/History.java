@@ -24,8 +24,8 @@ import org.jetbrains.lincheck.jvm.agent.LincheckInstrumentation;
  * What clients have asked, what they were answered, and what came before what. Lincheck's verifier says whether one object could have answered so. Safe for use by several threads.
  */
 final class History {
-/** Instead of an amount: removes the object, so that the sum starts from zero. */
-static final int REMOVE = -1;
+    /** Instead of an amount: removes the object, so that the sum starts from zero. */
+    static final int REMOVE = -1;
 
     static {
         beginVerifying();

@@ -50,7 +50,11 @@ class KilledMembersTest {
         ISOLATE(25),
         CUT_LINK(10),
         CUT_ONE_WAY(10),
-        DELAY(15), FULL_DISK(10), ALL_DISKS_FULL(2), CLOCK_SKEW(8), ROLLING_RESTART(3);
+        DELAY(15),
+        FULL_DISK(10),
+        ALL_DISKS_FULL(2),
+        CLOCK_SKEW(8),
+        ROLLING_RESTART(3);
 
         private final int share;
 
@@ -76,9 +80,11 @@ class KilledMembersTest {
         List<Fault> faults = new ArrayList<>();
         Stream.of(Fault.values()).forEach(each -> faults.addAll(Collections.nCopies(each.share, each)));
         Collections.shuffle(faults, chance);
-// A short run, too, has each fault with both kinds of object.
-Stream.of(Fault.values()).forEach(each -> faults.addAll(0, List.of(each, each)));
-if (!MemberProcess.canFillDisk()) { faults.removeAll(List.of(Fault.FULL_DISK, Fault.ALL_DISKS_FULL)); }
+        // A short run, too, has each fault with both kinds of object.
+        Stream.of(Fault.values()).forEach(each -> faults.addAll(0, List.of(each, each)));
+        if (!MemberProcess.canFillDisk()) {
+            faults.removeAll(List.of(Fault.FULL_DISK, Fault.ALL_DISKS_FULL));
+        }
         Map<String, Integer> counts = new TreeMap<>();
         for (int round = 0; round < ROUNDS; round++) {
             round((round % 2 == 0 ? "round" : MemberProcess.KEYED) + round, faults.get(round % faults.size()), counts);
@@ -95,14 +101,19 @@ if (!MemberProcess.canFillDisk()) { faults.removeAll(List.of(Fault.FULL_DISK, Fa
     private void round(String article, Fault fault, Map<String, Integer> counts) throws Exception {
         String victim = chance.nextBoolean() ? running.get("a").ask("leader") : NAMES.get(chance.nextInt(NAMES.size()));
         int beside = chance.nextInt(6);
-        Clients clients =
-                new Clients(NAMES, article.startsWith(MemberProcess.KEYED), fault == Fault.ROLLING_RESTART ? 1_000 : 120, (member, amount) -> running.get(member).ask(article, amount, beside));
+        Clients clients = new Clients(
+                NAMES,
+                article.startsWith(MemberProcess.KEYED),
+                fault == Fault.ROLLING_RESTART ? 1_000 : 120,
+                (member, amount) -> running.get(member).ask(article, amount, beside));
         Waiting.pass(chance.nextInt(200));
         harm(fault, victim);
         Waiting.pass(200 + chance.nextInt(1_600));
         heal(fault, victim);
         History history = clients.end();
-for (MemberProcess each : running.values()) { each.awaitReady(); }
+        for (MemberProcess each : running.values()) {
+            each.awaitReady();
+        }
         System.out.println(
                 Instant.now() + " " + article + ": " + fault + " " + victim + ", " + history.size() + " calls");
         assertThat(history.isLinearizable()).as("%s of seed %s", article, seed).isTrue();
@@ -136,39 +147,41 @@ for (MemberProcess each : running.values()) { each.awaitReady(); }
             }
             case CUT_ONE_WAY -> NAMES.forEach(each -> network.cut(each, victim));
             case DELAY -> network.delay(victim, 20 + chance.nextInt(400));
-case FULL_DISK -> fillDisks(List.of(victim), true);
-case ALL_DISKS_FULL -> fillDisks(NAMES, true);
-case CLOCK_SKEW -> running.get(victim).ask("skew " + (chance.nextBoolean() ? 24 : -24));
-case ROLLING_RESTART -> {
-for (String each : NAMES) {
-running.get(each).stop();
-restart(List.of(each));
-running.get(each).awaitReady();
-}
-}
+            case FULL_DISK -> fillDisks(List.of(victim), true);
+            case ALL_DISKS_FULL -> fillDisks(NAMES, true);
+            case CLOCK_SKEW -> running.get(victim).ask("skew " + (chance.nextBoolean() ? 24 : -24));
+            case ROLLING_RESTART -> {
+                for (String each : NAMES) {
+                    running.get(each).stop();
+                    restart(List.of(each));
+                    running.get(each).awaitReady();
+                }
+            }
         }
     }
 
     private void heal(Fault fault, String victim) throws Exception {
-MemberProcess member = running.get(victim);
-switch (fault) {
-case PAUSE -> member.signal("CONT");
-case FULL_DISK, ALL_DISKS_FULL -> fillDisks(NAMES, false);
-case CLOCK_SKEW -> {
-String[] time = {""};
-Waiting.until(() -> (time[0] = member.ask("time")).matches("\\d+"));
-assertThat(Long.parseLong(time[0]) - System.currentTimeMillis()).isBetween(-60_000L, 60_000L);
-member.ask("skew 0");
-}
-default -> network.heal(chance.nextBoolean());
-}
-}
+        MemberProcess member = running.get(victim);
+        switch (fault) {
+            case PAUSE -> member.signal("CONT");
+            case FULL_DISK, ALL_DISKS_FULL -> fillDisks(NAMES, false);
+            case CLOCK_SKEW -> {
+                String[] time = {""};
+                Waiting.until(() -> (time[0] = member.ask("time")).matches("\\d+"));
+                assertThat(Long.parseLong(time[0]) - System.currentTimeMillis()).isBetween(-60_000L, 60_000L);
+                member.ask("skew 0");
+            }
+            default -> network.heal(chance.nextBoolean());
+        }
+    }
 
-private void fillDisks(List<String> names, boolean full) throws Exception {
-for (String each : names) { running.get(each).fillDisk(full); }
-}
+    private void fillDisks(List<String> names, boolean full) throws Exception {
+        for (String each : names) {
+            running.get(each).fillDisk(full);
+        }
+    }
 
-private void restart(List<String> names) throws IOException {
+    private void restart(List<String> names) throws IOException {
         names.stream().filter(running::containsKey).map(running::get).forEach(MemberProcess::close);
         for (String each : names) {
             running.put(

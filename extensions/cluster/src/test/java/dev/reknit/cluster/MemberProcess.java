@@ -1,6 +1,5 @@
 package dev.reknit.cluster;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.NoQuorumException;
@@ -12,6 +11,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A member that is a process of its own, and answers lines of its parent, several at a time. */
 final class MemberProcess implements AutoCloseable {
     /** Begins an article that is a keyed object of its own. */
-static final String KEYED = "cart-";
+    static final String KEYED = "cart-";
 
-private static final String PRLIMIT = "/usr/bin/prlimit";
+    private static final String PRLIMIT = "/usr/bin/prlimit";
     private static final String ANSWER = "answer ";
     private static final String UNKNOWN = "unknown";
     private static final String REFUSED = "refused ";
@@ -39,7 +39,7 @@ private static final String PRLIMIT = "/usr/bin/prlimit";
     private final AtomicLong numbers = new AtomicLong();
     private final Map<String, CompletableFuture<String>> asked = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> ended;
-private volatile boolean draining;
+    private volatile boolean draining;
 
     /** Answers the words of a line. */
     interface Program {
@@ -88,7 +88,7 @@ private volatile boolean draining;
         TestMember member = member(arguments);
         Stock object = member.make(Stock.class, "Inventory", "one");
         member.type("Cart").getField("percent").setInt(null, 100);
-serve(words -> {
+        serve(words -> {
             if (words.length == 1) {
                 return switch (words[0]) {
                     case "leader" -> member.leader();
@@ -96,18 +96,21 @@ serve(words -> {
                     case "gauges" -> member.meter("healthy") + " " + member.meter("ready");
                     case "problem" -> member.cluster().getProblem();
                     case "time" -> object.moment().get("millis");
-case "stop" -> { member.close(); yield "stopped"; }
-case "batched" -> member.batched();
+                    case "stop" -> {
+                        member.close();
+                        yield "stopped";
+                    }
+                    case "batched" -> member.batched();
                     default -> member.events(ClusterCode.valueOf(words[0]));
                 };
             }
             int amount = Integer.parseInt(words[1]);
             if (words[0].equals("skew")) {
-member.skew(Duration.ofHours(amount));
-return amount;
-} else if (words[0].startsWith(KEYED)) {
-return keyed(member, words[0], amount);
-} else if (amount == 0) {
+                member.skew(Duration.ofHours(amount));
+                return amount;
+            } else if (words[0].startsWith(KEYED)) {
+                return keyed(member, words[0], amount);
+            } else if (amount == 0) {
                 return object.left(words[0]);
             }
             crowd(object, Integer.parseInt(words[2]));
@@ -116,19 +119,19 @@ return keyed(member, words[0], amount);
     }
 
     private static long keyed(TestMember member, String key, int amount) throws Exception {
-if (amount == History.REMOVE) {
-member.remove(key);
-return 0;
-}
-try {
-return amount == 0 ? member.cart(key).total() : member.cart(key).add(amount);
-} catch (IllegalStateException failure) {
-// The object was removed between the lookup and the call, which then must have had no effect.
-throw failure.getMessage().contains("was removed") ? new NoQuorumException("removed", failure) : failure;
-}
-}
+        if (amount == History.REMOVE) {
+            member.remove(key);
+            return 0;
+        }
+        try {
+            return amount == 0 ? member.cart(key).total() : member.cart(key).add(amount);
+        } catch (IllegalStateException failure) {
+            // The object was removed between the lookup and the call, which then must have had no effect.
+            throw failure.getMessage().contains("was removed") ? new NoQuorumException("removed", failure) : failure;
+        }
+    }
 
-/** Begins other calls, so that the next one is likely to share its entry. */
+    /** Begins other calls, so that the next one is likely to share its entry. */
     private static void crowd(Stock object, int calls) throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(calls);
         for (int i = 0; i < calls; i++) {
@@ -178,9 +181,9 @@ throw failure.getMessage().contains("was removed") ? new NoQuorumException("remo
 
     String ask(String line) {
         return process.isAlive() && !draining ? send(line) : REFUSED + "it is not running";
-}
+    }
 
-private String send(String line) {
+    private String send(String line) {
         String number = Long.toString(numbers.incrementAndGet());
         CompletableFuture<String> answer = new CompletableFuture<>();
         asked.put(number, answer);
@@ -206,13 +209,13 @@ private String send(String line) {
     }
 
     /** Drains its requests, and shuts the member down cleanly. */
-void stop() throws Exception {
-draining = true;
-Waiting.until(asked::isEmpty);
-assertThat(send("stop")).isEqualTo("stopped");
-}
+    void stop() throws Exception {
+        draining = true;
+        Waiting.until(asked::isEmpty);
+        assertThat(send("stop")).isEqualTo("stopped");
+    }
 
-void awaitReady() throws Exception {
+    void awaitReady() throws Exception {
         Waiting.until(() -> ask("ready").equals("true"));
     }
 

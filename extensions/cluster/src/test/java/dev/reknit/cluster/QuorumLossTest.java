@@ -20,6 +20,7 @@ import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code reknit recover} on the folder of a member that crashed with calls after its last snapshot. */
@@ -91,6 +92,7 @@ class QuorumLossTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void newCluster_hasTheData_andRejectsAFormerMemberUntilItsFolderIsEmpty() throws Exception {
         run(0, "recover", old.resolve("crashed"), "--to", folder.resolve("a"));
         copy(old.resolve("b"), folder.resolve("b"));

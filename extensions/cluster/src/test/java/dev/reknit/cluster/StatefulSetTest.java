@@ -49,7 +49,7 @@ class StatefulSetTest {
     }
 
     static final class Pods {
-private static final int DNS_DELAY_MILLIS = 2_000;
+        private static final int DNS_DELAY_MILLIS = 2_000;
 
         private final int port = TestMember.freePort();
         private final Map<String, String> addresses = new HashMap<>(Map.of("localhost", "127.0.0.1"));
