@@ -19,20 +19,20 @@ final class Compaction {
     private final boolean usesStandIns;
 
     /** Until then, members that are still starting are waited for before calls from a snapshot are replayed. */
-    private final long startedNanos;
+    private final long waitUntilNanos;
 
     Compaction(ClusterSettings settings, ReplicatedState state, StateTransfers transfers, ReplicaStandIns standIns) {
         this.state = state;
         this.transfers = transfers;
         this.standIns = standIns;
         this.usesStandIns = settings.standIns();
-        this.startedNanos = System.nanoTime() + settings.patience().toNanos();
+        this.waitUntilNanos = System.nanoTime() + settings.patience().toNanos();
         state.beforeSnapshot(this::compactLastCalls);
     }
 
     /** Compacts the objects for which that is cheap. */
     void compactSmall() {
-        compact(ObjectState::isCheapToSave, System.nanoTime() - startedNanos < 0);
+        compact(ObjectState::isCheapToSave, System.nanoTime() - waitUntilNanos < 0);
     }
 
     void compactAll() {

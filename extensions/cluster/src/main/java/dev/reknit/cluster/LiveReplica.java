@@ -35,6 +35,7 @@ final class LiveReplica {
     private final Object monitor;
     private final WeakReference<Replica> reference;
     private final Deque<Consumer<Replica>> backlog = new ArrayDeque<>(0);
+    private final long constructedMillis = System.currentTimeMillis();
     private @Nullable Replica pinned;
     private volatile CompletableFuture<Boolean> drained = IDLE;
 
@@ -142,6 +143,11 @@ final class LiveReplica {
         initial = state;
         loaded = false;
         return state;
+    }
+
+    /** Returns false for a call that it only catches up on, possibly with newer code than the caller had. */
+    boolean existedAt(long millis) {
+        return millis >= constructedMillis - ClusterClock.TOLERANCE_MILLIS;
     }
 
     void used(long index) {

@@ -198,6 +198,9 @@ final class ObjectState {
             instance.submit(replica -> {
                 boolean ready = prepare(instance, replica, before);
                 instance.pin();
+                if (ready && instance.existedAt(call.millis())) {
+                    executed = call.index();
+                }
                 done.accept(replica, ready ? execute(replica, call) : null);
             });
         }
@@ -205,7 +208,6 @@ final class ObjectState {
 
     private @Nullable Outcome execute(Replica replica, TimedCall call) {
         try {
-            executed = call.index();
             return replica.make(call.call(), call.millis());
         } catch (RuntimeException | LinkageError | VirtualMachineError failure) {
             stop(call.index(), failure);
@@ -215,6 +217,7 @@ final class ObjectState {
 
     /** Notes that this member returned a result. A caller that got its own member's ignores the leader's. */
     void answered(long place, boolean toOwnCaller) {
+        executed = place;
         answered = 2 * place + (toOwnCaller ? 1 : 0);
     }
 

@@ -123,7 +123,7 @@ final class ReplicatedState {
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);
 
-        /** An object does not go on in this process from now on. */
+        /** An object has stopped on this member. */
         default void stopped(ObjectState.Stuck stuck) {}
 
         /** The state of an object cannot be saved, so that its calls are kept. */

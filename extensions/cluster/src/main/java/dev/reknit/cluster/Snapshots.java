@@ -19,6 +19,7 @@ final class Snapshots {
     private final Compaction compaction;
     private final Calls calls;
     private final Reads reads;
+    private volatile long purgedFor;
 
     Snapshots(
             ClusterSettings settings,
@@ -41,6 +42,7 @@ final class Snapshots {
             write();
         } else {
             compaction.compactSmall();
+            purgeBehindLatest(); // It may be from the last shutdown.
         }
     }
 
@@ -53,12 +55,17 @@ final class Snapshots {
             reads.await(calls.append(Command.nothing(), "A snapshot"), "A snapshot");
         }
         node.save();
+        purgeBehindLatest();
+    }
+
+    private void purgeBehindLatest() {
         SnapshotInfo written = node.machine().getLatestSnapshot();
-        if (written != null) {
+        if (written != null && written.getIndex() != purgedFor) {
             long bytes = Math.max(RETAINED_BYTES, written.getFiles().get(0).getFileSize());
             long index = written.getIndex();
             purge(Math.max(
                     index - settings.snapshotEvery(), LogFiles.of(settings).excessBefore(index, bytes)));
+            purgedFor = index;
         }
     }
 
@@ -68,8 +75,11 @@ final class Snapshots {
         return latest == null ? -1 : latest.getIndex();
     }
 
-    /** Deletes the closed segments that end at or before an entry, as far as the latest snapshot covers them. */
-    void purge(long upTo) {
+    /**
+     * Deletes the closed segments that end at or before an entry, as far as the latest snapshot covers them. One at a
+     * time, since Ratis reports a second purge as done while the first is still deleting.
+     */
+    synchronized void purge(long upTo) {
         RaftServer.Division member = node.member();
         SnapshotInfo latest = member == null ? null : member.getStateMachine().getLatestSnapshot();
         if (member != null && latest != null) {

@@ -3,6 +3,7 @@ package dev.reknit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
@@ -23,6 +24,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.implementation.SuperMethodCall;
@@ -31,6 +35,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +95,46 @@ class KeyedObjectsTest {
                             () -> member.make(Basket.class, type, "taxed").total()))
                     .isEqualTo(1190);
         }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void callThatASnapshotHasRetained_keepsItsResultInNewCode() throws Exception {
+        Basket held = b.cart("retained");
+        held.write("x");
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> consumed = new CompletableFuture<>();
+        Waiting.beside(() -> held.browse(() -> {
+            entered.complete(null);
+            consumed.join();
+        }));
+        entered.join();
+        assertThat(a.cart("retained").add(1000)).isEqualTo(1190);
+        cluster.awaitAll().end("b");
+        consumed.complete(null);
+        assertThat(snapshot("b")
+                        .get(new Member(held.getClass().getName(), "retained"))
+                        .later())
+                .isNotEmpty();
+        cluster.start("b");
+        TestMember updated = cluster.member("b");
+        assertThat(withPercent(updated, 121, () -> updated.cart("retained").total()))
+                .isEqualTo(1190);
+    }
+
+    @Test
+    void timeoutOfAnEnclosingMethod_doesNotRetryAnUnknownOutcome() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        Executor service = a.make(Executor.class, "Impatient", "");
+        assertThatThrownBy(() -> service.execute(() -> {
+                    attempts.incrementAndGet();
+                    while (!Thread.currentThread().isInterrupted()) {
+                        LockSupport.park();
+                    }
+                    throw new OutcomeUnknownException("as from a replicated call", null);
+                }))
+                .isInstanceOf(OutcomeUnknownException.class);
+        assertThat(attempts).hasValue(1);
     }
 
     private static Map<Member, Saved> snapshot(String name) throws IOException {

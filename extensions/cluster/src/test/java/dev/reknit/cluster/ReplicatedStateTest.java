@@ -212,6 +212,15 @@ class ReplicatedStateTest {
     }
 
     @Test
+    void replayedCall_givesNoPrecedenceInAComparison() {
+        found(state, "ab");
+        state.apply(1, of(1, 'c', 1), false);
+        assertThat(state.find(OBJECT).view().executed()).isFalse();
+        state.apply(2, of(2, 'd', System.currentTimeMillis()), false);
+        assertThat(state.find(OBJECT).view().executed()).isTrue();
+    }
+
+    @Test
     void time_neverGoesBack() {
         Text text = found(state, "ab");
         call(state, 1, 'c', 7);

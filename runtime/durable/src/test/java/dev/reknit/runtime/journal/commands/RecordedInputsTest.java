@@ -2,6 +2,8 @@ package dev.reknit.runtime.journal.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +18,23 @@ class RecordedInputsTest {
         assertThat(inputs.nextUuid()).hasToString("fecc5ef0-9c6a-493d-9bd6-45fd2ece6548");
         assertThat(inputs.nextUuid()).hasToString("e732519f-d482-4039-9946-88d634321a90");
         assertThat(inputs.next().nextUuid()).hasToString("d0e5db4b-d4df-4ca3-8c2d-47c2a2075b5f");
+    }
+
+    @Test
+    void secureRandom_drawsAsTheFormatSpecifies_unlessItIsSeeded() throws Exception {
+        SecureRandom plain = SecureRandom.getInstance("SHA1PRNG");
+        SecureRandom seeded = new RecordedSecureRandom(SecureRandom.getInstance("SHA1PRNG"), true);
+        SecureRandom recorded = new RecordedSecureRandom(new SecureRandom(), true);
+        RecordedInputs inputs = new RecordedInputs(0, 0, SEED, new UuidSecret(new byte[32]), null);
+        try (var call = CurrentCall.ofThread().repeat(null, inputs, null)) {
+            assertThat(HexFormat.of().formatHex(recorded.generateSeed(34)))
+                    .isEqualTo("21896aa68dba416d4c646fc6d3e7bedfc421420b67a22da784da050f95f0a5216712");
+            assertThat(recorded.nextInt()).isEqualTo(0x657551d8);
+            plain.setSeed(SEED);
+            seeded.setSeed(SEED);
+            assertThat(seeded.nextLong()).isEqualTo(plain.nextLong());
+        }
+        assertThat(recorded.nextLong()).isNotEqualTo(recorded.nextLong());
     }
 
     @Test
