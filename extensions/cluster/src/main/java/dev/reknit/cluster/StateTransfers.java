@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the states of objects between members. Thread-safe. */
 final class StateTransfers {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration PING = Duration.ofSeconds(2);
     private static final String OPERATION = "A state transfer";
     private static final int MAX_OBJECTS = 500;
 
@@ -60,9 +62,9 @@ final class StateTransfers {
         });
     }
 
-    /** Returns the other members. */
+    /** Returns the other members, voters first. A listener may be the only one that has executed a call. */
     List<Peer> others() {
-        return node.peers().stream()
+        return Stream.concat(node.peers().stream(), node.listeners().stream())
                 .filter(each -> !each.name().equals(node.self().name()))
                 .toList();
     }
@@ -138,6 +140,9 @@ final class StateTransfers {
 
     /** A large state takes long, so a member that stalls is recognized by its missing reports. */
     private byte[] ask(Peer source, Question question, Wire.Writer content) {
+        if (node.listeners().contains(source)) { // Only voters are asked for reports all the time.
+            var unused = Connections.await(connections.ask(source, Question.CLOCK, to -> {}, PING));
+        }
         CompletableFuture<byte[]> answer = null;
         while (monitor.reaches(source) && !Thread.currentThread().isInterrupted()) {
             answer = answer == null ? connections.ask(source, question, content, LIMIT) : answer;

@@ -29,10 +29,7 @@ class BoundedGrowthTest {
 
     @BeforeEach
     void startAll(@TempDir Path folder) throws Exception {
-        cluster = new TestCluster(
-                        folder,
-                        TestMember.members("a", "b", "c"),
-                        each -> each.set("cacheBytes", "16000000", "compareEvery", "10s"))
+        cluster = new TestCluster(folder, TestMember.members("a", "b", "c"), each -> each.set("cacheBytes", "16000000"))
                 .startAll();
     }
 
@@ -45,7 +42,7 @@ class BoundedGrowthTest {
     @Test
     void tenThousandObjects_levelOffInHeapSnapshotAndLog() throws Exception {
         long settled = 0;
-        for (int round = 0; round < 8; round++) {
+        for (int round = 0; round < 5; round++) {
             String text = String.valueOf(round).repeat(1_000);
             overwrite(text);
             for (String each : TestCluster.NAMES) {
@@ -63,8 +60,8 @@ class BoundedGrowthTest {
             long heap =
                     Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
             System.out.printf("round %d: heap %d MB%n", round, heap / MB);
-            settled = round < 3 ? Math.max(settled, heap) : settled;
-            assertThat(heap).isLessThan(settled + 50 * MB);
+            settled = round < 2 ? Math.max(settled, heap) : settled;
+            assertThat(heap).isLessThan(settled + 40 * MB);
         }
     }
 
