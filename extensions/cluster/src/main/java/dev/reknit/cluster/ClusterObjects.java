@@ -81,7 +81,7 @@ final class ClusterObjects {
             LiveReplica live = state.live(replica.member());
             if (memory.content() == null) { // Otherwise an earlier attempt has sent it, and it may have been applied.
                 create(replica, method);
-                checkUsable(replica, method);
+                checkUsable(replica, method, false);
             }
             try {
                 Object result = calls.make(replica, live, call, method, memory);
@@ -110,7 +110,7 @@ final class ClusterObjects {
                 if (replica.isSpoiled()) {
                     state.with(state.find(object), ObjectState::reload);
                 }
-                checkUsable(replica, method);
+                checkUsable(replica, method, true);
                 used(replica);
             }
         } while (generation != state.generation());
@@ -132,8 +132,8 @@ final class ClusterObjects {
         return live;
     }
 
-    /** Waits until the instance has executed the applied calls, and throws if it cannot. */
-    private void checkUsable(Replica replica, String method) {
+    /** Throws if the instance cannot execute the applied calls. Only a read has to wait until it has. */
+    private void checkUsable(Replica replica, String method, boolean isRead) {
         ObjectState object = state.find(replica.member());
         if (object != null && object.isUnconfirmed()) {
             reads.awaitNewest(method);
@@ -149,17 +149,18 @@ final class ClusterObjects {
                         null);
             }
         }
-        if (stuck(replica, method) != null) {
+        if (stuck(replica, method, isRead) != null) {
             reads.awaitNewest(method); // The call may have been skipped.
-            ObjectState.Stuck stuck = stuck(replica, method);
+            ObjectState.Stuck stuck = stuck(replica, method, true);
             if (stuck != null) {
                 throw new StateRecoveryException(method + " was not called: " + stuck, stuck.why());
             }
         }
     }
 
-    private ObjectState.@Nullable Stuck stuck(Replica replica, String method) {
-        if (!live(replica, method).awaitBacklog(Long.MAX_VALUE)) {
+    private ObjectState.@Nullable Stuck stuck(Replica replica, String method, boolean afterBacklog) {
+        LiveReplica live = live(replica, method);
+        if (afterBacklog && !live.awaitBacklog(Long.MAX_VALUE)) {
             throw reads.refusal(method, "waited for another method of " + replica + " to return", null);
         }
         ObjectState object = state.find(replica.member());

@@ -368,15 +368,14 @@ class KeyedObjectsTest {
             assertThat(shelf.total()).isEqualTo(119);
         }));
         entered.join();
+        assertThat(other.cart("shelf").add(100)).isEqualTo(238);
         CompletableFuture<Void> writer =
-                Waiting.beside(() -> assertThat(shelf.add(100)).isEqualTo(238));
+                Waiting.beside(() -> assertThat(shelf.add(100)).isEqualTo(357));
         try {
-            Waiting.until(() -> other.cart("shelf").total() == 238);
-            assertThat(other.cart("shelf").add(100)).isEqualTo(357);
+            Waiting.until(() -> other.cart("shelf").total() == 357);
             assertThat(other.cart("beside").add(100)).isEqualTo(119);
             assertThat(leader.cart("beside").add(100)).isEqualTo(238);
             Checkpoints.checkpoint(cluster.object(name));
-            assertThat(writer).isNotDone();
         } finally {
             consumed.complete(null);
         }
