@@ -123,6 +123,13 @@ public final class Heirs {
         public void work() {}
     }
 
+    @SuppressWarnings("TypeName")
+    public static class Base$Proxy$_$$_WeldSubclass extends Base {
+        @Override
+        @Retry(jitter = 0)
+        public void work() {}
+    }
+
     public static class MethodAnnotated {
         @Retry(jitter = 0)
         public void work() {}

@@ -101,6 +101,12 @@ class InheritanceTest {
     }
 
     @Test
+    void annotationsCopiedByWeld_causeNoWarning() throws IOException {
+        assertThat(weave(Heirs.Base$Proxy$_$$_WeldSubclass.class).report().problems())
+                .isEmpty();
+    }
+
+    @Test
     void containerMadeWithAnnotations_isNotWovenAndTheReportWarns() throws IOException {
         Weaving weaving = weave(Heirs.Copied$$Proxy.class);
         assertThat(weaving.classFile()).isNull();

@@ -39,6 +39,7 @@ class ArchitectureTest {
             "extensions/jdbc",
             "extensions/reactor",
             "extensions/opentelemetry",
+            "extensions/microprofile",
             "extensions/spring-boot",
             "extensions/micrometer");
 
@@ -214,6 +215,23 @@ class ArchitectureTest {
                         "dev.reknit.jdbc..",
                         "javax.sql..",
                         "jakarta.transaction"))
+                .check(HOUSE);
+    }
+
+    @Test
+    void microProfile_dependsOnNoParticularContainer() {
+        classes()
+                .that()
+                .resideInAPackage("dev.reknit.microprofile..")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(with(
+                        JDK_AND_NULLNESS,
+                        "dev.reknit",
+                        "dev.reknit.runtime..",
+                        "dev.reknit.microprofile..",
+                        "jakarta..",
+                        "org.eclipse.microprofile.."))
                 .check(HOUSE);
     }
 

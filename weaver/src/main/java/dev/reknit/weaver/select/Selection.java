@@ -94,6 +94,9 @@ public final class Selection {
 
     /** What a container made may bear copies of annotations; what only looks so deserves to be told. */
     private void passOver() {
+        if (type.name().contains("$Proxy$_$$_Weld")) {
+            return; // Weld copies the annotations into each of its subclasses.
+        }
         List<AnnotationModel> borne = new ArrayList<>(type.annotations());
         for (MethodModel each : type.methods()) {
             borne.addAll(each.annotations());
