@@ -84,11 +84,14 @@ class KeyedObjectsTest {
         Checkpoints.release(cart);
         for (String name : TestCluster.NAMES) {
             TestMember member = cluster.member(name);
-            Checkpoints.checkpoint(cluster.object(name));
-            assertThat(snapshot(name)
-                            .get(new Member(cart.getClass().getName(), "taxed"))
-                            .later())
-                    .isEmpty();
+            Waiting.until(
+                    () -> { // A member that another test has restarted may still count as unreachable.
+                        Checkpoints.checkpoint(cluster.object(name));
+                        return snapshot(name)
+                                .get(new Member(cart.getClass().getName(), "taxed"))
+                                .later()
+                                .isEmpty();
+                    });
             assertThat(withPercent(
                             member,
                             121,
