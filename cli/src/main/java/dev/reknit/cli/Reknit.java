@@ -80,7 +80,6 @@ public final class Reknit {
 
     /** Runs a command and ends the JVM with its exit code. */
     public static void main(String[] arguments) {
-        WarmUp.beside(List.of(arguments));
         boolean verbose = List.of(arguments).contains("--verbose");
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", verbose ? "debug" : "off");
         System.setProperty("picocli.converters.excludes", "java\\.sql\\..*");

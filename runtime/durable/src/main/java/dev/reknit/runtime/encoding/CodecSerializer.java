@@ -44,7 +44,7 @@ final class CodecSerializer<T> extends Serializer {
         } catch (RuntimeException e) {
             throw new StateReadException(
                     "The codec " + codec.getClass().getName() + " cannot create a "
-                            + codec.type().getName() + " from the saved values: " + parts + ", version "
+                            + codec.type().getName() + " from the saved state: " + parts + ", version "
                             + from.version(),
                     e);
         }
