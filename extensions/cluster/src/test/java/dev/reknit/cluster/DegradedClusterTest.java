@@ -78,6 +78,14 @@ class DegradedClusterTest {
         cluster.member("x").awaitReady();
         assertThat(x.left("bolt")).isEqualTo(3);
 
+        cluster.member("x").make(Basket.class, "Cart$Wired", "only on x").add(100);
+        Checkpoints.checkpoint(cluster.object("a"));
+        cluster.member("a").type("Cart").getField("percent").setInt(null, 121);
+        assertThat(cluster.member("a")
+                        .make(Basket.class, "Cart$Wired", "only on x")
+                        .total())
+                .isEqualTo(119);
+
         cluster.member("x").cart("second").write("confidential");
         erase("second");
         try (Stream<Path> files = Files.walk(cluster.folder("y"))) {

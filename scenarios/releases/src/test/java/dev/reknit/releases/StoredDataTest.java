@@ -148,6 +148,17 @@ class StoredDataTest {
     }
 
     @EachRelease
+    void clusterMember_isRecoveredIntoAStore(Release release) throws IOException {
+        release.unpack("cluster", folder);
+        try (Application application = start("store.default.folder=recovered", Setup.LOCKS)) {
+            assertThat(application.run("reknit recover reknit-store/replica-a --to recovered", "sessions"))
+                    .isEqualTo(release.expected("cluster"));
+            assertThat(application.run("accounts")).isEqualTo("[dan 1]");
+            application.run("checkpoint", "reknit verify recovered");
+        }
+    }
+
+    @EachRelease
     void database_keepsStoresLocksDecisionsAndQuorum(Release release) throws Exception {
         assumeTrue(PostgresServer.isExpected());
         release.unpack("database", folder);
