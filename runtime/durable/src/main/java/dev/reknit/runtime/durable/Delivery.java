@@ -28,7 +28,11 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Delivery<T> {
-    private static final long IDLE_SECONDS = 1;
+    private static final long IDLE_MILLIS = 1_000;
+
+    /** Thousands of objects may pass through a process of a shared store in that time. */
+    private static final long SHARED_IDLE_MILLIS = 5;
+
     private static final long LONGEST_WAIT_SECONDS = 30;
     private static final long UNSETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -59,8 +63,9 @@ public final class Delivery<T> {
         this.field = field;
         this.failures = outbox.failedAttempts();
         this.environment = owner.store().environment();
+        long idleMillis = owner.store().isOfOneObject() ? SHARED_IDLE_MILLIS : IDLE_MILLIS;
         this.thread = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
+                1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);
     }
 
