@@ -8,7 +8,7 @@ import java.util.Set;
 /** Finds out whether what a method of a library gives is made of the time or of chance. Libraries are not woven, so nothing records that. */
 public final class LibraryInputs {
     private static final String TIME = "the time";
-    private static final String CHANCE = "chance";
+    private static final String CHANCE = "a random source";
 
     private static final Set<String> CLOCKS = Set.of(
             "java/lang/System.currentTimeMillis()J",

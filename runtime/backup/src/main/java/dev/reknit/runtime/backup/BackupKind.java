@@ -2,12 +2,12 @@ package dev.reknit.runtime.backup;
 
 /** Chooses the files that a backup reads. Every backup contains all files, and each chunk is stored once. */
 public enum BackupKind {
-    /** All. */
+    /** Reads all files. */
     FULL,
 
-    /** Those that have changed since the last backup, by their size, times and file number; all, if there is none. */
+    /** Reads the files whose size, times or inode changed since the last backup, or all if there is no backup. */
     INCREMENTAL,
 
-    /** Those that have changed since the last full backup. */
+    /** Reads the files that changed since the last full backup. */
     DIFFERENTIAL
 }

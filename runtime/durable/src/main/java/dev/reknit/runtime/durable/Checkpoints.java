@@ -25,11 +25,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program does with its durable objects besides using them. All methods are about objects of classes that are {@link
- * dev.reknit.Checkpointed} as a whole, and throw {@link IllegalArgumentException} for others. Safe for use by several threads.
+ * Loads, checkpoints, releases and deletes durable objects, which are instances of {@link dev.reknit.Checkpointed}
+ * classes. The methods throw {@link IllegalArgumentException} for any other object or class. Thread-safe.
  *
  * <pre>{@code
- * Checkpoints.checkpoint(book);                      // now, and waits for it
+ * Checkpoints.checkpoint(book);                      // waits until it is durable
  * Checkpoints.request(book).thenRun(backup::start);  // without waiting
  * Checkpoints.on(book, event -> event.kind() == Kind.CIRCUIT_BREAKER_OPENED);
  * }</pre>
@@ -50,7 +50,7 @@ public final class Checkpoints {
      *
      * @param type a class with a {@link dev.reknit.Key}, and either a constructor that takes only the key or a
      *     {@linkplain #register registered} factory
-     * @param key the key, or its text as {@link #keys} returns it
+     * @param key the key, or its string form as {@link #keys} returns it
      * @throws IllegalArgumentException if the class or the key is not of that kind
      * @throws dev.reknit.StateRecoveryException if the saved state cannot be recovered
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be opened or read
@@ -143,14 +143,14 @@ public final class Checkpoints {
     }
 
     /**
-     * Writes a checkpoint and waits until it is safe. An interrupt does not end the waiting, and is kept.
+     * Writes a checkpoint and waits until it is durable. An interrupt does not end the wait; the interrupt flag is
+     * preserved.
      *
-     * @throws IllegalStateException if it is called within a checkpointed call, which would have to wait for itself; or the object's saved state was
-     *     not recovered
-     * @throws dev.reknit.CheckpointDeadlockException if it would wait for a call that needs a lock which this thread holds
-     * @throws dev.reknit.StateCaptureException if there is something that cannot be saved
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be written; the checkpoints before are as they were, the journal
-     *     goes on, and the object can be used as before
+     * @throws IllegalStateException if called within a checkpointed call, or if the object has not been recovered
+     * @throws dev.reknit.CheckpointDeadlockException if it would wait for a call that needs a lock held by this thread
+     * @throws dev.reknit.StateCaptureException if the state contains a value that cannot be saved
+     * @throws dev.reknit.runtime.store.StoreException if the checkpoint cannot be written; earlier checkpoints and the
+     *     journal stay intact, and the object remains usable
      */
     public static void checkpoint(Object object) {
         checkApart();
@@ -158,9 +158,10 @@ public final class Checkpoints {
     }
 
     /**
-     * Has a checkpoint written by another thread.
+     * Requests a checkpoint, which is written in the background.
      *
-     * @return completes when it is safe, or with what {@link #checkpoint} would throw
+     * @return a future that completes when the checkpoint is durable, or fails with the exception that
+     *     {@link #checkpoint} would throw
      */
     public static CompletableFuture<@Nullable Void> request(Object object) {
         ReplicatedObject replicated = ReplicatedObject.of(object);
@@ -171,12 +172,13 @@ public final class Checkpoints {
     }
 
     /**
-     * Writes a checkpoint of each durable object of the environment that was changed since its last one, and waits for them.
+     * Checkpoints every live durable object that has changed since its last checkpoint, and waits until the checkpoints
+     * are durable.
      *
-     * @return how many objects there are
-     * @throws IllegalStateException if it is called within a checkpointed call
-     * @throws dev.reknit.FaultToleranceException what the first that could not be written threw, with the others suppressed; all others are
-     *     written
+     * @return the number of objects examined, including unchanged ones
+     * @throws IllegalStateException if called within a checkpointed call
+     * @throws dev.reknit.FaultToleranceException the first failure, with further ones suppressed; the remaining objects
+     *     are still checkpointed
      */
     public static int checkpointAll() {
         checkApart();
@@ -192,7 +194,8 @@ public final class Checkpoints {
         checkApart();
         List<DurableObject> known = Durables.of(Environment.current()).aliveIn(store);
         if (known == null) {
-            throw new IllegalArgumentException("No store " + store + " is open");
+            throw new IllegalArgumentException(
+                    "Store \"" + store + "\" is not open. Check the name, or construct one of its objects first");
         }
         return checkpointAll(known);
     }
@@ -223,10 +226,10 @@ public final class Checkpoints {
     }
 
     /**
-     * Has a checkpoint written each time when Reknit tells of an event, if the object was changed since the last one; as long as the object
-     * is alive.
+     * Requests a checkpoint whenever a matching event is published, if the object has changed since its last one. The
+     * trigger lasts as long as the object, and does not keep it alive.
      *
-     * @param when is asked for each event of the environment, on the thread that it happens on, so it should be quick
+     * @param when called for every event on the publishing thread, so it must be quick
      */
     public static void on(Object object, EventTest when) {
         WeakReference<Object> reference = new WeakReference<>(object);
@@ -245,18 +248,19 @@ public final class Checkpoints {
         });
     }
 
-    /** Which events are meant. */
+    /** Selects the events that trigger a checkpoint. */
     @FunctionalInterface
     public interface EventTest {
-        /** Whether an event is. */
+        /** Returns whether the event triggers a checkpoint. */
         boolean test(Event event);
     }
 
     /**
-     * Gives an object of a class with {@link dev.reknit.Recover#MANUAL} its saved state; does nothing if it has it.
+     * Loads the saved state into an object whose class uses {@link dev.reknit.Recover#MANUAL}. Does nothing if the
+     * object is already recovered. After a failure the object is not saved, which protects its stored state.
      *
-     * @throws dev.reknit.StateRecoveryException if that cannot be done; nothing of the object is saved then
-     * @throws dev.reknit.runtime.store.StoreException if the store cannot be read; the same
+     * @throws dev.reknit.StateRecoveryException if the saved state cannot be recovered
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be read
      */
     public static void recover(Object object) {
         DurableObject durable = durable(object);
@@ -264,9 +268,9 @@ public final class Checkpoints {
     }
 
     /**
-     * Gives up an object: what it has is saved, and another object may be constructed with its name and key, which goes on from there. For objects that
-     * a program makes for a moment, such as one for each request; for others there is no need, since what nobody refers to is saved and collected. Does
-     * nothing for an object that was given up before.
+     * Saves an object and frees its name and key, so that a new instance can recover its state. Use it for short-lived
+     * objects, such as one per request. Without it, an unreachable object is still saved and collected, but later. Does
+     * nothing if the object is already released.
      *
      * <pre>{@code
      * Cart cart = new Cart(user);
@@ -277,12 +281,14 @@ public final class Checkpoints {
      * }
      * }</pre>
      *
-     * <p>From then on, calls that change the object are taken back and throw {@link IllegalStateException}, also those of other threads.
-     * Before, it waits until each {@link Outbox} of the object is empty, its handler throws, or 30 seconds have passed.
+     * <p>First waits until each {@link Outbox} of the object is empty, its handler throws, or 30 seconds have passed.
+     * After the release, calls from any thread that change the object are rolled back and throw
+     * {@link IllegalStateException}.
      *
-     * @throws IllegalStateException if it is called within a checkpointed call
-     * @throws dev.reknit.StateCaptureException if there is something that cannot be saved; nothing has changed
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be saved; nothing has changed
+     * @throws IllegalStateException if called within a checkpointed call
+     * @throws dev.reknit.StateCaptureException if the state contains a value that cannot be saved; the object is not
+     *     released
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be written; the object is not released
      */
     public static void release(Object object) {
         ReplicatedObject replicated = ReplicatedObject.of(object);
@@ -301,8 +307,8 @@ public final class Checkpoints {
     }
 
     /**
-     * The keys of the objects of a class that the store has something of, whether they are alive or not, sorted as texts. As {@code
-     * toString} of the {@link dev.reknit.Key} gives them, or {@code name} of an enum.
+     * Returns the keys of all stored objects of a class, loaded or not, in string order. Each is the {@code toString()}
+     * of the {@link dev.reknit.Key} field, or the {@code name()} of an enum constant.
      *
      * <pre>{@code
      * for (String user : Checkpoints.keys(Cart.class)) {
@@ -317,35 +323,39 @@ public final class Checkpoints {
         DurableClass durable = DurableGate.type(type);
         if (durable.key() == null) {
             throw new IllegalArgumentException(type.getName()
-                    + " has no @Key, so that there is one object of it at most; allowed: a class with a @Key");
+                    + " has no @Key, so there are no keys to list. Add one, or construct its only object with new");
         }
         return Durables.of(Environment.current()).keys(durable);
     }
 
     /**
-     * Deletes objects for good, whether they are alive or not: when it returns, nothing of them is in any file of their store, neither in checkpoints nor in
-     * the journal, their keys included, and nothing comes back after a crash. Other objects go on meanwhile. An object that is constructed with such a key
-     * later begins anew. Calls that change a deleted one are taken back and throw {@link IllegalStateException}.
+     * Permanently erases objects, loaded or not. When this method returns, no checkpoint or journal file of the store
+     * contains their state or keys, even after a crash. Other objects remain usable meanwhile. An object that is later
+     * constructed with a deleted key starts empty. Calls that change a deleted object are rolled back and throw
+     * {@link IllegalStateException}.
      *
-     * <p>It reads the whole log and writes anew what has something of them, so many keys at once are better than one after the other. What other
-     * objects, copies of the folder, and the free space of the disk have of it stays.
+     * <p>Scans the whole journal and rewrites the affected files, so pass many keys in one call. Data in other objects,
+     * backups, copies of the folder and free disk space is not erased.
      *
      * <pre>{@code
      * Checkpoints.delete(Cart.class, "ann");
      * }</pre>
      *
-     * @param keys of the objects, or as {@link #keys} gives them; none for a class without {@link dev.reknit.Key}
-     * @throws IllegalArgumentException if the class is not durable, or has a key and none is given, or the other way round
-     * @throws IllegalStateException if it is called within a checkpointed call
-     * @throws dev.reknit.runtime.store.StoreException if it cannot be done. If it was begun, the objects are gone, and the next start, or another call, goes on with it
+     * @param keys the keys, or their strings as {@link #keys} returns them; none for a class without a
+     *     {@link dev.reknit.Key}
+     * @throws IllegalArgumentException if the class is not durable, if it has a {@code @Key} and no key is passed, or
+     *     if it has none and a key is passed
+     * @throws IllegalStateException if called within a checkpointed call
+     * @throws dev.reknit.runtime.store.StoreException if the store cannot be written. If erasure has begun, the objects
+     *     stay deleted, and the next start or another call completes it
      */
     public static void delete(Class<?> type, Object... keys) {
         DurableClass durable = DurableGate.type(type);
         if ((durable.key() == null) != (keys.length == 0)) {
             throw new IllegalArgumentException(type.getName()
                     + (durable.key() == null
-                            ? " has no @Key; allowed: no key"
-                            : " has a @Key; allowed: one key or more"));
+                            ? " has no @Key. Call delete without keys"
+                            : " has a @Key. Pass at least one key to delete"));
         }
         checkApart();
         List<@Nullable String> texts = new ArrayList<>();
@@ -358,12 +368,12 @@ public final class Checkpoints {
         Durables.of(Environment.current()).delete(durable, texts);
     }
 
-    /** How things stand. */
+    /** Returns the checkpoint status of a durable object. */
     public static CheckpointStatus status(Object object) {
         return CheckpointStatus.of(durable(object));
     }
 
-    /** How things stand with each durable object of the environment that is alive. */
+    /** Returns the checkpoint status of every live durable object. */
     public static List<CheckpointStatus> statuses() {
         return Durables.of(Environment.current()).all().stream()
                 .map(CheckpointStatus::of)
@@ -373,14 +383,14 @@ public final class Checkpoints {
     private static DurableObject durable(Object object) {
         DurableObject durable = DurableObject.of(object);
         if (ReplicatedObject.of(object) != null) {
-            throw new IllegalArgumentException(
-                    object.getClass().getName()
-                            + " is on several machines, and has no status or trigger of its own; its store saves all objects at a time");
+            throw new IllegalArgumentException(object.getClass().getName()
+                    + " is replicated, so it has no status, trigger or manual recovery of its own."
+                    + " Use Checkpoints.checkpoint to snapshot its store, or Cluster for the status");
         }
         if (durable == null) {
             throw new IllegalArgumentException(
-                    object.getClass().getName() + " is not durable; allowed: objects of woven"
-                            + " classes that are annotated with @Checkpointed, from the end of their constructors on");
+                    object.getClass().getName() + " is not durable. Annotate the class with @Checkpointed,"
+                            + " weave it, and pass the object only after its constructor has returned");
         }
         return durable;
     }
@@ -388,8 +398,9 @@ public final class Checkpoints {
     private static void checkApart() {
         if (UndoLog.current() != null) {
             throw new RefusedCallException(
-                    "Within a checkpointed call one cannot wait for a checkpoint, which waits for the"
-                            + " call, nor release or delete an object. Do that after the call; Checkpoints.request has a checkpoint written without waiting");
+                    "Cannot checkpoint, release, remove or delete an object within a checkpointed call,"
+                            + " because these operations wait for the call to end. Do it after the call,"
+                            + " or use Checkpoints.request, which does not wait");
         }
     }
 

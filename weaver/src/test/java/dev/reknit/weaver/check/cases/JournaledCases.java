@@ -516,7 +516,7 @@ final class JournaledCases {
         private long last;
 
         @Journaled
-        @Expect("warning: @Journaled: uses Library.token(…), which may read chance. Libraries are not"
+        @Expect("warning: @Journaled: uses Library.token(…), which may read a random source. Libraries are not"
                 + " recorded, so it may return a different value when the call is replayed; read the value"
                 + " in the caller, and pass it as an argument")
         void byChance() {
@@ -548,7 +548,7 @@ final class JournaledCases {
         }
 
         @Journaled
-        @Expect("warning: @Journaled: uses Library.token(…), which may read chance. Libraries are not"
+        @Expect("warning: @Journaled: uses Library.token(…), which may read a random source. Libraries are not"
                 + " recorded, so it may return a different value when the call is replayed; read the value"
                 + " in the caller, and pass it as an argument")
         void byHelper() {
@@ -577,7 +577,7 @@ final class JournaledCases {
         private double sum;
 
         @Journaled
-        @Expect("warning: @Journaled: reads chance, and hands work to other threads by"
+        @Expect("warning: @Journaled: reads a random source, and hands work to other threads by"
                 + " IntStream.parallel(…). Their inputs are not recorded, and differ when the call is"
                 + " replayed; read the value in this thread")
         void draw() {
