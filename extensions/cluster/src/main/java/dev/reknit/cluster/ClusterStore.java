@@ -161,7 +161,7 @@ final class ClusterStore implements ReplicatedStore {
                 && all.stream().filter(Report::votes).count() > node.peers().size() / 2;
         if (!connections.isClosed()) {
             monitor.saw(all, quorum);
-            health.update(all);
+            health.update(all, membership::resign);
             admission.goOn(all);
             protocol.negotiate(node.leads() && state.protocol() < Protocol.NEWEST ? reports.withListeners(all) : all);
         }

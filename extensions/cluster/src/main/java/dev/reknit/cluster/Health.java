@@ -30,7 +30,8 @@ final class Health {
         this.progress = new Progress(tolerance);
     }
 
-    void update(List<Report> all) throws IOException {
+    /** Takes a sample. Runs {@code resign} if this member leads and its disk hangs. */
+    void update(List<Report> all, Runnable resign) throws IOException {
         Machine machine = node.machine();
         if (sampled != machine || node.member() == null) {
             progress = new Progress(tolerance);
@@ -39,19 +40,28 @@ final class Health {
         long furthest = all.stream().mapToLong(Report::applied).max().orElse(-1);
         boolean led = all.stream().anyMatch(each -> each.role() == MemberStatus.Role.LEADER);
         boolean wasStalled = progress.isStalled();
+        // A leader commits nothing before its own fsync, and its heartbeats prevent an election meanwhile.
+        boolean blocksCommits = node.leads() && node.waitsForDisk();
+        long applied = machine.applied().getIndex();
         progress.sample(
-                machine.applied().getIndex(),
-                Math.max(furthest, node.committed()),
+                applied,
+                blocksCommits ? applied + 1 : Math.max(furthest, node.committed()),
                 led ? furthest : Progress.UNKNOWN,
                 System.nanoTime());
-        // Ratis does not report that it cannot store a vote, or a snapshot from the leader.
-        String diskFailure = progress.isStalled() && !wasStalled ? node.probeDisk() : null;
+        if (!progress.isStalled()) {
+            monitor.resolved(ClusterCode.CLUSTER_MEMBER_STALLED);
+            return;
+        }
+        // Ratis does not report that it cannot store a vote, or a snapshot from the leader. On a disk that hangs, the
+        // probe would hang too.
+        String diskFailure = wasStalled || node.waitsForDisk() ? null : node.probeDisk();
         if (diskFailure != null) {
             node.suspend(diskFailure);
-        } else if (progress.isStalled()) {
-            monitor.troubled(ClusterCode.CLUSTER_MEMBER_STALLED.with(machine.place()));
-        } else {
-            monitor.resolved(ClusterCode.CLUSTER_MEMBER_STALLED);
+            return;
+        }
+        monitor.troubled(ClusterCode.CLUSTER_MEMBER_STALLED.with(machine.place()));
+        if (blocksCommits) {
+            resign.run();
         }
     }
 

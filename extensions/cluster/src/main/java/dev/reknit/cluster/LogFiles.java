@@ -1,6 +1,9 @@
 package dev.reknit.cluster;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,7 +11,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log segments and snapshots that Ratis keeps in a folder.
@@ -61,5 +67,29 @@ record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapshots) {
     /** Returns whether any file may hold data that an entry has removed. */
     boolean predate(long index) {
         return segments.floorKey(index) != null || snapshots.values().stream().anyMatch(each -> each < index);
+    }
+
+    /**
+     * Returns the last segment if its header is zeroed although entries follow, otherwise null. Ratis would delete it as
+     * empty, and the member would vote without entries that it has acknowledged. No crash leaves such a file, since the
+     * header is fsynced before the first entry.
+     */
+    @Nullable
+    Path headless() throws IOException {
+        if (segments.isEmpty()) {
+            return null;
+        }
+        Path last = segments.lastEntry().getValue();
+        int length = SegmentedRaftLogFormat.getHeaderLength();
+        try (InputStream from = Files.newInputStream(last)) {
+            byte[] header = from.readNBytes(length);
+            return header.length == length && header[length - 1] == 0 && hasDataFrom(last, length) ? last : null;
+        }
+    }
+
+    /** Returns whether a segment has anything but preallocated zeros from an offset on. */
+    static boolean hasDataFrom(Path segment, long offset) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        return IntStream.range(Math.toIntExact(offset), bytes.length).anyMatch(at -> bytes[at] != 0);
     }
 }

@@ -28,6 +28,7 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.ProtoUtils;
@@ -99,6 +100,12 @@ final class Node implements AutoCloseable {
         }
         machine = new Machine(state, monitor, settings.snapshotEvery());
         state.clear();
+        Path headless = LogFiles.of(settings).headless();
+        if (headless != null) {
+            damage = headless + " has entries, but no header";
+            storageFailure = null;
+            return;
+        }
         damage = null;
         RaftServer built = build(self, machine);
         try {
@@ -313,6 +320,18 @@ final class Node implements AutoCloseable {
     long committed() {
         RaftServer.Division member = member();
         return member == null ? -1 : member.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** Returns whether it has applied all entries that are on its disk, and more wait to be written. */
+    boolean waitsForDisk() {
+        RaftServer.Division member = member();
+        if (member == null) {
+            return false;
+        }
+        RaftLog log = member.getRaftLog();
+        long last = log.getNextIndex() - 1;
+        long flushed = log.getFlushIndex();
+        return flushed < last && flushed <= machine.applied().getIndex();
     }
 
     /** Returns the voting members, as far as this one knows. */

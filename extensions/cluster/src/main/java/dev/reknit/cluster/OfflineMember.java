@@ -28,7 +28,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
@@ -144,6 +146,7 @@ final class OfflineMember {
                         RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION,
                         null,
                         entries::add);
+                checkFullyRead(each.getPath(), entries);
                 damage = count > 0 ? null : damage; // Later entries show whether earlier damage has left a gap.
             } catch (IOException | IllegalStateException unreadable) {
                 damage = each.getPath().getFileName() + " is damaged (" + unreadable.getMessage() + ")";
@@ -152,8 +155,20 @@ final class OfflineMember {
             written = Collections.max(
                     List.of(written, Files.getLastModifiedTime(each.getPath()).toInstant()));
         }
+        LogFiles.in(storage).segments().keySet().forEach(first -> highest = Math.max(highest, first - 1));
         if (damage != null) {
             losses.add("Any entries after entry " + place() + " are lost: " + damage + ".");
+        }
+    }
+
+    /** Ratis takes a zeroed header, or an entry that reaches beyond the file, for the end of the segment. */
+    private static void checkFullyRead(Path segment, List<LogEntryProto> entries) throws IOException {
+        long end = SegmentedRaftLogFormat.getHeaderLength();
+        for (LogEntryProto each : entries) {
+            end += CodedOutputStream.computeMessageSizeNoTag(each) + Integer.BYTES; // With its length and checksum.
+        }
+        if (LogFiles.hasDataFrom(segment, end)) {
+            throw new IOException("unreadable data after byte " + end);
         }
     }
 

@@ -35,7 +35,7 @@ final class Tls {
     /** A source of credentials. One thread at a time loads it. */
     interface Credentials {
         /**
-         * Reads the source and updates {@link #trust}.
+         * Reads the source and updates {@link #trust}. Returns the same instance until the source changes.
          *
          * @throws IllegalArgumentException if the source is invalid; nothing has changed then
          */
@@ -77,11 +77,12 @@ final class Tls {
     }
 
     /** Reads the credentials again, and keeps the previous ones if the new ones are invalid. For one thread. */
+    @SuppressWarnings("ReferenceEquality") // After a change of trust alone, the identity is new but equal.
     void reload(Monitor monitor, Instant now) {
         try {
             Identity loaded = credentials.load();
             monitor.resolved(ClusterCode.CLUSTER_CREDENTIALS_INVALID);
-            if (!loaded.equals(identity)) {
+            if (loaded != identity) {
                 identity = present(loaded);
                 monitor.inform(ClusterCode.CLUSTER_CREDENTIALS_RELOADED);
             }

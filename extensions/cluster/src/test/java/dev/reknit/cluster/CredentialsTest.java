@@ -87,7 +87,7 @@ class CredentialsTest {
                 .as("a does not trust the visitor")
                 .isFalse();
 
-        write("ca", renewed);
+        replace(a, "ca", renewed);
         write("crt", renewed);
         assertThat(a.await(ClusterCode.CLUSTER_CREDENTIALS_INVALID)).contains("does not match");
         replace(a, "key", renewed);

@@ -7,11 +7,14 @@ import dev.reknit.NoQuorumException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.ReplicatedStore;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,5 +153,45 @@ class DegradedClusterTest {
                 && !c.events(ClusterCode.CLUSTER_SNAPSHOT_FAILED).isEmpty());
 
         assertThat(cluster.object("c").put("nut", 1)).isEqualTo(1);
+    }
+
+    @Test
+    void leaderWhoseDiskHangs_isUnhealthy_andHandsOver() throws Exception {
+        cluster.end("c");
+        cluster.start("c", "timeout", "5s");
+        TestMember c = cluster.member("c");
+        c.awaitReady();
+        cluster.member("a").cluster().lead("c");
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        delayFsync(c, disk);
+        try {
+            assertThat(cluster.object("a").put("bolt", 1)).isEqualTo(1);
+            c.await(ClusterCode.CLUSTER_MEMBER_STALLED);
+            assertThat(c.cluster().isHealthy() || c.cluster().isReady()).isFalse();
+        } finally {
+            disk.complete(null);
+        }
+        c.awaitReady();
+        assertThat(cluster.object("c").put("bolt", 1)).isEqualTo(2);
+    }
+
+    /** Ratis's log writer asks its state machine to flush before each fsync. */
+    private static void delayFsync(TestMember member, CompletableFuture<Void> until) throws Exception {
+        Object calls = field(member.cluster(), "calls").get(member.cluster());
+        Object log = ((Node) field(calls, "node").get(calls)).member().getRaftLog();
+        Object writer = field(log, "fileLogWorker").get(log);
+        field(writer, "stateMachine").set(writer, new BaseStateMachine() {
+            @Override
+            public CompletableFuture<Void> flush(long index) {
+                until.join();
+                return until;
+            }
+        });
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 }

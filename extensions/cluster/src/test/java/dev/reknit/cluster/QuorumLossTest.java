@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code reknit recover} on the folder of a member that crashed with calls after its last snapshot. */
 @Timeout(300)
@@ -76,6 +79,44 @@ class QuorumLossTest {
                     .isEqualTo(expected + 1);
             assertThat(alone.make(Stock.class, "Inventory", "two").left("nut")).isEqualTo(5);
             copy(store, crashImage);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zeroed sector", "cut off", "emptied before the next segment"})
+    void damageThatLooksLikeTheEndOfTheLog_isReported(String kind) throws Exception {
+        Path damaged = folder.resolve("damaged");
+        copy(old.resolve("crashed"), damaged);
+        Path segment = LogFiles.in(damaged).segments().lastEntry().getValue();
+        byte[] bytes = Files.readAllBytes(segment);
+        switch (kind) {
+            case "zeroed sector" -> Arrays.fill(bytes, 0, 512, (byte) 0);
+            case "cut off" ->
+                bytes = Arrays.copyOf(bytes, new String(bytes, StandardCharsets.ISO_8859_1).indexOf("last-call"));
+            default -> {
+                Files.write(segment.resolveSibling("log_inprogress_1000"), Arrays.copyOf(bytes, 8));
+                bytes = new byte[0];
+            }
+        }
+        Files.write(segment, bytes);
+
+        assertThat(run(1, "recover", damaged)).contains("Lost:");
+    }
+
+    @Test
+    void memberWhoseSegmentHasLostItsHeader_keepsTheFileAndDoesNotVote() throws Exception {
+        copy(old.resolve("crashed"), folder.resolve("a"));
+        Path segment = LogFiles.in(folder).segments().lastEntry().getValue();
+        byte[] bytes = Files.readAllBytes(segment);
+        Arrays.fill(bytes, 0, 512, (byte) 0);
+        Files.write(segment, bytes);
+
+        try (TestMember member = new TestMember("a", MEMBERS, folder.resolve("a"))) {
+            member.start();
+
+            assertThat(segment).hasBinaryContent(bytes);
+            assertThat(member.await(ClusterCode.CLUSTER_REBUILD_BLOCKED))
+                    .contains(segment.getFileName().toString());
         }
     }
 

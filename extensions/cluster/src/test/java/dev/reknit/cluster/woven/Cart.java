@@ -91,4 +91,20 @@ public class Cart implements Basket {
             service.run();
         }
     }
+
+    /** Has a final field that can differ between members. */
+    @Replicated
+    @Checkpointed
+    public static class Rated extends Cart {
+        private final int rate = percent;
+
+        public Rated(String user) {
+            super(user);
+        }
+
+        @Override
+        public String text() {
+            return rate + " %";
+        }
+    }
 }

@@ -13,6 +13,7 @@ import dev.reknit.runtime.encoding.StateOwners;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.journal.LogIndex;
@@ -27,6 +28,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -396,13 +398,28 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             } finally {
                 lock.refuse(REFUSED);
             }
-            finalFieldsDiffer = !decoding.differingFinalFields().isEmpty();
+            checkFinalFields(decoding.differingFinalFields());
             stateBytes = state.length;
             parts.keeper().retire(); // Not earlier: filling the parts of a retired keeper is reported as a lost write.
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
             calls.goOnFrom(image.hash());
         });
+    }
+
+    /** The final fields that were reported in an environment. */
+    private record Reported(Set<List<String>> fields) {}
+
+    private void checkFinalFields(List<String> differing) {
+        finalFieldsDiffer = !differing.isEmpty();
+        if (finalFieldsDiffer
+                && !isClosed()
+                && environment
+                        .part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()))
+                        .fields()
+                        .add(differing)) {
+            environment.publish(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER.at(store, this, String.join(", ", differing)));
+        }
     }
 
     @Override
