@@ -44,7 +44,8 @@ public final class JdbcStoreProvider implements StoreProvider {
     public Store open(StoreSettings settings) {
         FolderStoreSettings form = FolderStoreSettings.of(settings);
         long lease = millis(settings, LEASE, JdbcStore.LEASE);
-        return FolderStore.open(JdbcFolder.open(connect(settings, lease), name(settings), lease), form);
+        return FolderStore.openConfigured(
+                JdbcFolder.open(connect(settings, lease), name(settings), lease), form, settings);
     }
 
     @Override

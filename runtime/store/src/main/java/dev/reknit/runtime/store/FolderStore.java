@@ -16,6 +16,9 @@ public final class FolderStore implements Store {
     /** The file that marks the folder of a standby, which is not opened. */
     public static final String STANDBY = "standby";
 
+    /** The size of the first segment of a configured store, which may never need more. */
+    static final int SMALL_SEGMENT = 256 << 10;
+
     private final Folder folder;
     private final Log log;
     private final Snapshots snapshots;
@@ -47,6 +50,26 @@ public final class FolderStore implements Store {
     }
 
     static FolderStore open(Folder folder, FolderStoreSettings settings, Executor preparation) {
+        return open(folder, settings, preparation, settings.log().segmentBytes());
+    }
+
+    /**
+     * Opens a store as it is configured. A new one starts with a small segment, unless it is shipped: an empty segment is
+     * replaced if the first record does not fit, which a replica cannot follow.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public static FolderStore openConfigured(Folder folder, FolderStoreSettings settings, StoreSettings configured) {
+        int bytes = settings.log().segmentBytes();
+        return open(
+                folder,
+                settings,
+                IoThread.executor(),
+                configured.textOfPart("ship.to").isEmpty() ? Math.min(SMALL_SEGMENT, bytes) : bytes);
+    }
+
+    private static FolderStore open(
+            Folder folder, FolderStoreSettings settings, Executor preparation, int firstSegmentBytes) {
         FolderStore opened = null;
         Log log = null;
         try {
@@ -57,7 +80,7 @@ public final class FolderStore implements Store {
             if (Log.isMissing(folder)) {
                 check(folder, newest, 0); // Before one is begun.
             }
-            log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation);
+            log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
             check(folder, newest, log.durable());
             opened = new FolderStore(folder, log, snapshots);
             return opened;
@@ -160,6 +183,7 @@ public final class FolderStore implements Store {
 
     @Override
     public void deleteSnapshot(Snapshot snapshot) {
+        log.access().closeSnapshot(snapshot);
         snapshots.delete(snapshot);
     }
 
@@ -190,6 +214,12 @@ public final class FolderStore implements Store {
     @Override
     public Folder files() {
         return folder;
+    }
+
+    /** @hidden Internal; not part of the API. */
+    @Override
+    public DirectAccess directAccess() {
+        return log.access();
     }
 
     @Override

@@ -33,7 +33,8 @@ public final class FolderStoreProvider implements StoreProvider {
     @Override
     public Store open(StoreSettings settings) {
         refuseMembers(settings);
-        return FolderStore.open(folder(settings), FolderStoreSettings.of(settings));
+        FolderStoreSettings form = FolderStoreSettings.of(settings);
+        return FolderStore.openConfigured(DiskFolder.open(folder(settings)), form, settings);
     }
 
     @Override

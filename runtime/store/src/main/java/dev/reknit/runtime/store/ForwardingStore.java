@@ -98,6 +98,22 @@ public abstract class ForwardingStore implements Store {
         return store.files();
     }
 
+    /**
+     * Returns null if a subclass overrides {@link #read}, since direct access would bypass it.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @Override
+    public @Nullable DirectAccess directAccess() {
+        try {
+            Class<?> reader =
+                    getClass().getMethod("read", long.class, RecordReader.class).getDeclaringClass();
+            return reader == ForwardingStore.class ? store.directAccess() : null;
+        } catch (NoSuchMethodException renamed) {
+            return null;
+        }
+    }
+
     @Override
     public @Nullable String outage() {
         return store.outage();

@@ -38,6 +38,7 @@ public final class Log implements AutoCloseable {
     private final Waiters waiters;
     private final LogWriter writer;
     private final Thread thread;
+    private final FolderAccess access;
     private final @Nullable Flaw torn;
 
     /** The first positions of all segments. Pruning and reading go through it under the lock of this object. */
@@ -49,7 +50,9 @@ public final class Log implements AutoCloseable {
             LogSettings settings,
             StoreEncryption secrets,
             LogRecovery.Recovered found,
+            FolderAccess access,
             Executor preparation) {
+        this.access = access;
         this.folder = folder;
         this.written = written;
         this.settings = settings;
@@ -57,6 +60,7 @@ public final class Log implements AutoCloseable {
         this.secrets = secrets;
         this.torn = found.torn();
         firsts.addAll(found.firsts());
+        access.addSegment(firsts.last(), found.segment().offsets());
         waiters = new Waiters(found.next() - 1, () -> outage() != null);
         int salt = Frame.salt(found.id());
         pending = new GroupCommitQueue(
@@ -67,7 +71,18 @@ public final class Log implements AutoCloseable {
                 !found.closed(),
                 () -> outage() != null);
         writer = new LogWriter(
-                written, settings, secrets, found.id(), found.segment(), pending, waiters, preparation, firsts::add);
+                written,
+                settings,
+                secrets,
+                found.id(),
+                found.segment(),
+                pending,
+                waiters,
+                preparation,
+                (first, offsets) -> {
+                    firsts.add(first);
+                    access.segmentBegun(first, offsets);
+                });
         thread = IoThread.create("reknit-log-writer " + folder, writer);
         if (folder instanceof RemoteFolder remote && written instanceof ResumingFolder resuming) {
             remote.onFailure(writer::fail);
@@ -109,11 +124,24 @@ public final class Log implements AutoCloseable {
 
     /** The same, with what it is encrypted with, and who prepares segments. */
     static Log open(Folder folder, LogSettings settings, long from, Reading reading, Executor preparation) {
+        return open(folder, settings, from, reading, preparation, settings.segmentBytes());
+    }
+
+    /** The same, with another size for the first segment of a new log. */
+    static Log open(
+            Folder folder,
+            LogSettings settings,
+            long from,
+            Reading reading,
+            Executor preparation,
+            int firstSegmentBytes) {
         try {
             StoreEncryption secrets = reading.secrets();
             Folder written = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
-            LogRecovery.Recovered found = new LogRecovery(written, settings, secrets).recover(from, reading);
-            return new Log(folder, written, settings, secrets, found, preparation);
+            FolderAccess access = new FolderAccess(folder, secrets);
+            LogRecovery.Recovered found =
+                    new LogRecovery(written, settings, secrets, access, firstSegmentBytes).recover(from, reading);
+            return new Log(folder, written, settings, secrets, found, access, preparation);
         } catch (IOException e) {
             throw new StoreException("Cannot open the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
@@ -198,6 +226,10 @@ public final class Log implements AutoCloseable {
         return folder instanceof RemoteFolder remote ? remote.outage() : null;
     }
 
+    FolderAccess access() {
+        return access;
+    }
+
     /** As {@link Store#tail}. */
     @Nullable
     LogTail tail(long position) {
@@ -256,7 +288,7 @@ public final class Log implements AutoCloseable {
             }
             while (following != null && following <= before) {
                 long first = firsts.first();
-                folder.delete(Segments.name(first));
+                access.deleteSegment(first);
                 firsts.remove(first);
                 folder.sync(); // A later one that is gone while this one is back would look like damage.
                 following = firsts.higher(following);
@@ -282,7 +314,7 @@ public final class Log implements AutoCloseable {
             makeDeletionsSafe();
             long last = firsts.last();
             for (long first : firsts.headSet(last)) {
-                SegmentErasure.of(folder, first, Objects.requireNonNull(firsts.higher(first)), secrets, eraser);
+                SegmentErasure.of(folder, first, Objects.requireNonNull(firsts.higher(first)), secrets, eraser, access);
             }
         } catch (IOException e) {
             throw new StoreException("Cannot erase records of the journal in " + folder + ": " + Advice.on(e) + ".", e);
@@ -312,6 +344,7 @@ public final class Log implements AutoCloseable {
         if (written instanceof ResumingFolder resuming) {
             resuming.stopWaiting();
         }
+        access.close();
         pending.close();
         boolean interrupted = false;
         while (thread.isAlive()) {

@@ -21,6 +21,8 @@ final class LogRecovery {
     private final Folder folder;
     private final LogSettings settings;
     private final StoreEncryption secrets;
+    private final FolderAccess access;
+    private final int firstSegmentBytes;
 
     /**
      * A log that is ready to be appended to.
@@ -40,7 +42,10 @@ final class LogRecovery {
             boolean closed,
             @Nullable Flaw torn) {}
 
-    LogRecovery(Folder folder, LogSettings settings, StoreEncryption secrets) {
+    LogRecovery(
+            Folder folder, LogSettings settings, StoreEncryption secrets, FolderAccess access, int firstSegmentBytes) {
+        this.access = access;
+        this.firstSegmentBytes = firstSegmentBytes;
         this.folder = folder;
         this.settings = settings;
         this.secrets = secrets;
@@ -75,13 +80,13 @@ final class LogRecovery {
     }
 
     private Recovered begin() throws IOException {
-        FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, 1, settings.segmentBytes());
+        FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, 1, firstSegmentBytes);
         return new Recovered(header.id(), List.of(1L), publish(header), 1, true, null);
     }
 
     private Segment publish(FileHeader header) throws IOException {
         FileCipher cipher = secrets.cipher(header);
-        return Segments.publish(folder, Segments.prepare(folder, settings.segmentBytes()), header, cipher);
+        return Segments.publish(folder, Segments.prepare(folder, (int) header.extent()), header, cipher);
     }
 
     /** The last segment, if all are whole and fit together. */
@@ -90,6 +95,7 @@ final class LogRecovery {
         for (int i = 0; i < firsts.size(); i++) {
             long following = i == firsts.size() - 1 ? 0 : firsts.get(i + 1);
             SegmentScan scan = SegmentScan.of(folder, firsts.get(i), following, reading);
+            access.addSegment(scan.first(), scan.offsets());
             last = last == null ? scan : scan.after(last);
             if (last.flaw() != null && last.flaw().isDamage()) {
                 throw new StoreCorruptException(folder.toString(), last.flaw());
@@ -111,7 +117,7 @@ final class LogRecovery {
         return Segments.orClose(file, () -> {
             makeSafe(file, header, last);
             if (header.key().equals(secrets.currentId()) && header.version() == FileHeader.VERSION) {
-                Segment segment = new Segment(header, file, last.end(), secrets.cipher(header));
+                Segment segment = new Segment(header, file, last.end(), secrets.cipher(header), last.offsets());
                 return recovered(header, firsts, segment, last);
             }
             file.close();

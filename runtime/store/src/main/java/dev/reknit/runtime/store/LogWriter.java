@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ final class LogWriter implements Runnable {
     private final GroupCommitQueue pending;
     private final Waiters waiters;
     private final Executor preparation;
-    private final Consumer<Long> born;
+    private final BiConsumer<Long, SegmentOffsets> born;
 
     /** That of who opened the log. */
     private final Environment environment = Environment.current();
@@ -57,7 +57,7 @@ final class LogWriter implements Runnable {
             GroupCommitQueue pending,
             Waiters waiters,
             Executor preparation,
-            Consumer<Long> born) {
+            BiConsumer<Long, SegmentOffsets> born) {
         this.folder = folder;
         this.settings = settings;
         this.secrets = secrets;
@@ -194,7 +194,7 @@ final class LogWriter implements Runnable {
         segment.close();
         FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, first, settings.segmentBytes());
         Segment made = Segments.publish(folder, file, header, secrets.cipher(header));
-        born.accept(first);
+        born.accept(first, made.offsets());
         return made;
     }
 

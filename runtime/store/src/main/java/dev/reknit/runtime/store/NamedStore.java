@@ -92,6 +92,11 @@ final class NamedStore extends ForwardingStore {
     }
 
     @Override
+    public @Nullable DirectAccess directAccess() {
+        return store.directAccess();
+    }
+
+    @Override
     public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
         StoreFailedException failure = store.failure();
         if (failure != null && position > store.durable()) {

@@ -10,10 +10,12 @@ final class Segment implements AutoCloseable {
     private final DataFile file;
     private final long bytes;
     private final @Nullable FileCipher cipher;
+    private final SegmentOffsets offsets;
     private long end;
 
     /** The segment of a header. */
-    Segment(FileHeader header, DataFile file, long end, @Nullable FileCipher cipher) {
+    Segment(FileHeader header, DataFile file, long end, @Nullable FileCipher cipher, SegmentOffsets offsets) {
+        this.offsets = offsets;
         this.name = header.file();
         this.file = file;
         this.end = end;
@@ -23,6 +25,10 @@ final class Segment implements AutoCloseable {
 
     String name() {
         return name;
+    }
+
+    SegmentOffsets offsets() {
+        return offsets;
     }
 
     long end() {
@@ -39,6 +45,7 @@ final class Segment implements AutoCloseable {
 
     void write(ByteBuffer records) throws IOException {
         int length = records.remaining();
+        offsets.addAll(records);
         if (cipher != null) {
             cipher.encrypt(records);
         }
@@ -49,6 +56,7 @@ final class Segment implements AutoCloseable {
     /** Encrypts records in place and assigns them the next bytes, without writing them. */
     void reserve(ByteBuffer records) {
         end += records.remaining();
+        offsets.addAll(records);
         if (cipher != null) {
             cipher.encrypt(records);
         }

@@ -41,7 +41,13 @@ final class SegmentErasure {
      * @param first the number of its first record
      * @param following that of the segment behind it
      */
-    static void of(Folder folder, long first, long following, StoreEncryption secrets, RecordEraser eraser)
+    static void of(
+            Folder folder,
+            long first,
+            long following,
+            StoreEncryption secrets,
+            RecordEraser eraser,
+            @Nullable FolderAccess readers)
             throws IOException {
         String name = Segments.name(first);
         try (DataFile file = folder.open(name)) {
@@ -52,7 +58,7 @@ final class SegmentErasure {
             }
             SegmentErasure erasure = new SegmentErasure(folder, header, following, secrets, eraser);
             if (erasure.go(file, null)) {
-                erasure.replace(file);
+                erasure.replace(file, readers);
             }
         }
     }
@@ -63,7 +69,7 @@ final class SegmentErasure {
         }
     }
 
-    private void replace(DataFile file) throws IOException {
+    private void replace(DataFile file, @Nullable FolderAccess readers) throws IOException {
         deleteUnborn(folder);
         out = ByteBuffer.allocate((int) Math.min(CHUNK, header.extent()));
         try (DataFile made = folder.create(UNBORN)) {
@@ -74,7 +80,11 @@ final class SegmentErasure {
             Segments.zero(made, written, header.extent());
             made.force();
         }
-        folder.rename(UNBORN, header.file());
+        if (readers == null) {
+            folder.rename(UNBORN, header.file());
+        } else {
+            readers.replaceSegment(header.number(), () -> folder.rename(UNBORN, header.file()));
+        }
         folder.sync();
     }
 

@@ -21,7 +21,8 @@ record SegmentScan(
         long lastBatch,
         long end,
         boolean closed,
-        @Nullable Flaw flaw) {
+        @Nullable Flaw flaw,
+        SegmentOffsets offsets) {
     /**
      * Goes through a segment.
      *
@@ -35,7 +36,8 @@ record SegmentScan(
             FileHeader header = FileHeader.read(file, FileHeader.Kind.SEGMENT, first);
             if (header == null) {
                 String flaw = "" + FileHeader.flaw(file, FileHeader.Kind.SEGMENT, first);
-                return new SegmentScan(first, null, first, 0, 0, false, Flaw.damaged(name, 0, flaw));
+                return new SegmentScan(
+                        first, null, first, 0, 0, false, Flaw.damaged(name, 0, flaw), new SegmentOffsets(first));
             }
             long size = Math.min(file.size(), header.extent());
             SegmentScan scan = of(header, new Frames(file, size, header.id(), first), following, reading);
@@ -49,6 +51,7 @@ record SegmentScan(
             throws IOException {
         String name = header.file();
         Contents contents = new Contents(header, reading.secrets());
+        SegmentOffsets offsets = new SegmentOffsets(header.number());
         boolean closed = false;
         long lastBatch = FileHeader.BYTES;
         long offset = lastBatch;
@@ -61,13 +64,15 @@ record SegmentScan(
                 }
             } catch (Contents.AlteredException e) {
                 Flaw altered = Flaw.damaged(name, offset, "" + e.getMessage());
-                return new SegmentScan(header.number(), header, sequence, lastBatch, offset, false, altered);
+                return new SegmentScan(header.number(), header, sequence, lastBatch, offset, false, altered, offsets);
             }
             lastBatch = frames.beginsBatch() ? offset : lastBatch;
+            offsets.add((int) (frames.nextOffset() - offset));
             offset = frames.nextOffset();
         }
         Flaw flaw = following == 0 ? frames.rest(name) : missing(name, frames, following);
-        return new SegmentScan(header.number(), header, frames.nextSequence(), lastBatch, offset, closed, flaw);
+        return new SegmentScan(
+                header.number(), header, frames.nextSequence(), lastBatch, offset, closed, flaw, offsets);
     }
 
     private static @Nullable Flaw missing(String name, Frames frames, long following) {
@@ -89,7 +94,7 @@ record SegmentScan(
     }
 
     private SegmentScan with(Flaw other) {
-        return new SegmentScan(first, header, next, lastBatch, end, closed, other);
+        return new SegmentScan(first, header, next, lastBatch, end, closed, other, offsets);
     }
 
     String name() {

@@ -109,7 +109,7 @@ final class Segments {
             prepared.force();
             folder.rename(UNBORN, header.file());
             folder.sync();
-            return new Segment(header, prepared, FileHeader.BYTES, cipher);
+            return new Segment(header, prepared, FileHeader.BYTES, cipher, new SegmentOffsets(header.number()));
         });
     }
 }

@@ -72,6 +72,11 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
                 : filling.add(type, Frame.COMPRESSED, buffer -> buffer.put(packed.duplicate()));
     }
 
+    @Override
+    public long offset() {
+        return end + filling.bytes();
+    }
+
     private void writeBehind() {
         awaitWrite();
         if (end - forced >= FORCED && (forcing == null || forcing.isDone())) {

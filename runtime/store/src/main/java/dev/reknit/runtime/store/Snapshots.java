@@ -37,6 +37,11 @@ public final class Snapshots {
         return open(folder, SnapshotForm.PLAIN);
     }
 
+    /** The same, for snapshots that are written as those of a store with some settings. */
+    public static Snapshots open(Folder folder, FolderStoreSettings settings) {
+        return open(folder, new SnapshotForm(new StoreEncryption(settings.keys()), settings.compression()));
+    }
+
     static Snapshots open(Folder folder, SnapshotForm form) {
         try {
             SnapshotFile.deleteUnborn(folder);

@@ -162,6 +162,15 @@ public interface Store extends AutoCloseable {
     }
 
     /**
+     * Returns the access to single records that compaction needs; null if the store offers none.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default @Nullable DirectAccess directAccess() {
+        return null;
+    }
+
+    /**
      * Returns whether the journal is archived elsewhere. It must then contain every change, because snapshots may be
      * written and pruned between two copies.
      */

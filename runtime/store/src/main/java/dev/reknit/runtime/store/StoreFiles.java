@@ -153,7 +153,7 @@ public final class StoreFiles {
             if (following > from) {
                 RecordEraser later =
                         (position, type, data) -> position < from ? null : eraser.remains(position, type, data);
-                SegmentErasure.of(folder, first, following, new StoreEncryption(keys), later);
+                SegmentErasure.of(folder, first, following, new StoreEncryption(keys), later, null);
             }
         }
     }
@@ -206,7 +206,9 @@ public final class StoreFiles {
         try (DataFile file = folder.open(Segments.name(last))) {
             FileHeader header = header(file, last);
             return new FolderStoreSettings(
-                    LogSettings.DEFAULTS.withSegmentBytes((int) header.extent()),
+                    last == 1 && header.extent() == FolderStore.SMALL_SEGMENT
+                            ? LogSettings.DEFAULTS
+                            : LogSettings.DEFAULTS.withSegmentBytes((int) header.extent()),
                     header.key().isEmpty() ? null : keys,
                     false);
         }

@@ -23,6 +23,7 @@ public final class StoreView implements Store {
     private final StoreEncryption secrets;
     private final Snapshots snapshots;
     private final NavigableSet<Long> firsts;
+    private final FolderAccess access;
     private final long last;
     private final @Nullable Flaw flaw;
     private final @Nullable StoreException why;
@@ -41,6 +42,9 @@ public final class StoreView implements Store {
         this.last = last;
         this.flaw = flaw;
         this.why = why;
+        access = new FolderAccess(folder, secrets);
+        firsts.forEach(each -> access.addSegment(each, null));
+        access.close(); // A view need not be closed, so it keeps no file open.
     }
 
     /**
@@ -169,6 +173,11 @@ public final class StoreView implements Store {
     @Override
     public Folder files() {
         return folder;
+    }
+
+    @Override
+    public DirectAccess directAccess() {
+        return access;
     }
 
     @Override

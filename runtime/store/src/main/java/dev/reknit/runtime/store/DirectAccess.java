@@ -1,0 +1,39 @@
+package dev.reknit.runtime.store;
+
+/**
+ * Reads single records of a store at a cost that does not depend on its size. Thread-safe. The methods throw as
+ * {@link Store#read} does.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public interface DirectAccess {
+    /** Reads ranges of the log. */
+    @FunctionalInterface
+    interface LogRanges {
+        /** Reads the durable records from one position to another, both inclusive. */
+        void read(long from, long to, RecordReader reader);
+    }
+
+    /** Returns a thread-safe reader of the log. */
+    LogRanges log();
+
+    /** Returns a reader for one thread that will read most of the records which are durable now, in any order. */
+    LogRanges bufferedLog(long maxBytes);
+
+    /** Returns about how many bytes the log has from a position on. */
+    long logBytesFrom(long position);
+
+    /** Sets the listener that the log's writer calls when it has begun a segment. It must not block. */
+    void onNewSegment(Runnable listener);
+
+    /**
+     * Reads one record of a snapshot.
+     *
+     * @param offset as {@link SnapshotOutput#offset} returned it
+     * @return the offset of the next record
+     */
+    long readSnapshot(Snapshot snapshot, long offset, RecordReader reader);
+
+    /** Returns the offset of the first intact record of a snapshot from an offset on; -1 if there is none. */
+    long findRecord(Snapshot snapshot, long from);
+}

@@ -1,0 +1,293 @@
+package dev.reknit.runtime.store;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/** {@link DirectAccess} to the files of a folder. Keeps the offsets of the log's records, and some files open. */
+final class FolderAccess implements DirectAccess {
+    private static final int MAX_IDLE_FILES = 64;
+    private static final int SNAPSHOT_READ_BYTES = 3 << 10;
+    private static final int MAX_READ_AHEAD = 64 << 10;
+
+    private final Folder folder;
+    private final StoreEncryption secrets;
+    private final NavigableMap<Long, Source> segments = new ConcurrentSkipListMap<>();
+    private final Map<Long, Source> snapshots = new ConcurrentHashMap<>();
+    private final AtomicInteger idleFiles = new AtomicInteger();
+
+    /** Keeps a reader from pairing the offsets of a segment with the file that an erasure has put in its place. */
+    private final ReadWriteLock replacing = new ReentrantReadWriteLock();
+
+    private volatile boolean keepsFilesOpen = true;
+    private volatile Runnable listener = () -> {};
+
+    /** One file, with its idle cursors. */
+    private final class Source {
+        private final FileHeader.Kind kind;
+        private final long number;
+        private final Deque<RecordCursor> idle = new ArrayDeque<>(2);
+        private volatile @Nullable SegmentOffsets offsets;
+        private boolean closed;
+
+        Source(FileHeader.Kind kind, long number, @Nullable SegmentOffsets offsets) {
+            this.kind = kind;
+            this.number = number;
+            this.offsets = offsets;
+        }
+
+        synchronized SegmentOffsets offsets() throws IOException {
+            if (offsets == null) {
+                offsets = SegmentScan.of(folder, number, 0, Reading.NOTHING).offsets();
+            }
+            return offsets;
+        }
+
+        /** Does no I/O, since the log's writer calls it. */
+        long bytesFrom(long position) {
+            SegmentOffsets known = offsets;
+            return known == null ? 0 : known.ceiling(Long.MAX_VALUE) - known.floor(position);
+        }
+
+        RecordCursor take() throws IOException {
+            synchronized (this) {
+                if (!idle.isEmpty()) {
+                    idleFiles.decrementAndGet();
+                    return idle.pop();
+                }
+            }
+            return RecordCursor.open(folder, kind, number, secrets);
+        }
+
+        synchronized void giveBack(RecordCursor cursor) {
+            if (closed
+                    || !keepsFilesOpen
+                    || idleFiles.get() >= (idle.isEmpty() ? MAX_IDLE_FILES : MAX_IDLE_FILES / 2)) {
+                cursor.close();
+            } else {
+                cursor.reset();
+                idleFiles.incrementAndGet();
+                idle.push(cursor);
+            }
+        }
+
+        synchronized void close() {
+            closed = true;
+            idleFiles.addAndGet(-idle.size());
+            idle.forEach(RecordCursor::close);
+            idle.clear();
+        }
+    }
+
+    FolderAccess(Folder folder, StoreEncryption secrets) {
+        this.folder = folder;
+        this.secrets = secrets;
+    }
+
+    /** Adds a segment; without offsets, its first reader scans it. */
+    void addSegment(long first, @Nullable SegmentOffsets offsets) {
+        close(segments.put(first, new Source(FileHeader.Kind.SEGMENT, first, offsets)));
+    }
+
+    void segmentBegun(long first, SegmentOffsets offsets) {
+        addSegment(first, offsets);
+        listener.run();
+    }
+
+    /** Deletes a segment, after closing its files. */
+    void deleteSegment(long first) throws IOException {
+        addSegment(first, null);
+        folder.delete(Segments.name(first));
+        close(segments.remove(first));
+    }
+
+    /** Runs an action that may replace the file of a segment. */
+    void replaceSegment(long first, IoThread.Action action) throws IOException {
+        replacing.writeLock().lock();
+        try {
+            addSegment(first, null);
+            action.run();
+            addSegment(first, SegmentScan.of(folder, first, 0, Reading.NOTHING).offsets());
+        } finally {
+            replacing.writeLock().unlock();
+        }
+    }
+
+    void closeSnapshot(Snapshot snapshot) {
+        close(snapshots.remove(snapshot.number()));
+    }
+
+    /** Closes all files. From now on, each read opens and closes its own. */
+    void close() {
+        keepsFilesOpen = false;
+        segments.values().forEach(Source::close);
+        snapshots.values().forEach(Source::close);
+    }
+
+    private static void close(@Nullable Source source) {
+        if (source != null) {
+            source.close();
+        }
+    }
+
+    @Override
+    public LogRanges log() {
+        return new Ranges(0);
+    }
+
+    @Override
+    public LogRanges bufferedLog(long maxBytes) {
+        return new Ranges(maxBytes);
+    }
+
+    private final class Ranges implements LogRanges {
+        /** Closed cursors that have a whole segment in their windows. */
+        private final Map<Source, RecordCursor> buffered = new HashMap<>();
+
+        private long room;
+
+        Ranges(long room) {
+            this.room = room;
+        }
+
+        @Override
+        public void read(long from, long to, RecordReader reader) {
+            try {
+                for (long next = from; next <= to; ) {
+                    next = readSegment(next, to, reader);
+                }
+            } catch (IOException e) {
+                throw StoreException.on("Cannot read the log in " + folder, e);
+            }
+        }
+
+        /** Returns the position after the last one that was read. */
+        private long readSegment(long from, long to, RecordReader reader) throws IOException {
+            Source source;
+            SegmentOffsets offsets;
+            RecordCursor cursor;
+            replacing.readLock().lock();
+            try {
+                Map.Entry<Long, Source> found = segments.floorEntry(from);
+                if (found == null) {
+                    throw new IllegalArgumentException("position " + from + " was pruned from the log");
+                }
+                source = found.getValue();
+                offsets = source.offsets();
+                cursor = take(source, offsets.ceiling(Long.MAX_VALUE));
+            } finally {
+                replacing.readLock().unlock();
+            }
+            try {
+                Long following = segments.higherKey(source.number);
+                long last = following == null ? to : Math.min(to, following - 1);
+                pass(cursor, offsets, from, last, reader);
+                return last + 1;
+            } finally {
+                if (!buffered.containsKey(source)) {
+                    source.giveBack(cursor);
+                }
+            }
+        }
+
+        private RecordCursor take(Source source, int end) throws IOException {
+            RecordCursor known = buffered.get(source);
+            if (known != null) {
+                return known;
+            }
+            RecordCursor cursor = source.take();
+            if (end <= room) {
+                try {
+                    int unused = cursor.load(0, end, end);
+                } finally {
+                    cursor.close();
+                }
+                room -= end;
+                buffered.put(source, cursor);
+            }
+            return cursor;
+        }
+    }
+
+    private static void pass(RecordCursor cursor, SegmentOffsets offsets, long from, long last, RecordReader reader)
+            throws IOException {
+        long offset = offsets.floor(from);
+        long end = offsets.ceiling(last);
+        for (long next = from; next <= last; ) {
+            int at = cursor.require(offset, Math.min(end, offset + MAX_READ_AHEAD));
+            if (cursor.sequence(at) > next) {
+                throw cursor.damaged(offset, "record " + next + " is missing");
+            }
+            offset += cursor.size(at);
+            if (cursor.sequence(at) == next) {
+                next++;
+                cursor.pass(at, reader);
+            }
+        }
+    }
+
+    @Override
+    public long logBytesFrom(long position) {
+        long bytes = 0;
+        for (Source each : segments.tailMap(Objects.requireNonNullElse(segments.floorKey(position), 0L))
+                .values()) {
+            bytes += each.bytesFrom(position);
+        }
+        return bytes;
+    }
+
+    @Override
+    public void onNewSegment(Runnable newListener) {
+        listener = newListener;
+    }
+
+    @Override
+    public long readSnapshot(Snapshot snapshot, long offset, RecordReader reader) {
+        return using(snapshot, cursor -> {
+            int at = cursor.require(offset, offset + SNAPSHOT_READ_BYTES);
+            cursor.pass(at, reader);
+            return offset + cursor.size(at);
+        });
+    }
+
+    @Override
+    public long findRecord(Snapshot snapshot, long from) {
+        return using(snapshot, cursor -> {
+            for (long offset = Math.max(FileHeader.BYTES, (from + 7) & -8); offset < snapshot.bytes(); offset += 8) {
+                if (cursor.find(offset, offset + SNAPSHOT_READ_BYTES) >= 0) {
+                    return offset;
+                }
+            }
+            return -1;
+        });
+    }
+
+    private interface Seek {
+        long offset(RecordCursor cursor) throws IOException;
+    }
+
+    private long using(Snapshot snapshot, Seek seek) {
+        Source source = snapshots.computeIfAbsent(
+                snapshot.number(), number -> new Source(FileHeader.Kind.SNAPSHOT, number, null));
+        try {
+            RecordCursor cursor = source.take();
+            try {
+                return seek.offset(cursor);
+            } finally {
+                source.giveBack(cursor);
+            }
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read " + snapshot.file() + " in " + folder, e);
+        }
+    }
+}

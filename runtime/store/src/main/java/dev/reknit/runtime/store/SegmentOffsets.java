@@ -1,0 +1,58 @@
+package dev.reknit.runtime.store;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** A sparse index from the positions in one segment to their offsets. Thread-safe. */
+final class SegmentOffsets {
+    /** Reading a record reads at most about so many bytes of others. */
+    private static final int SPAN = 512;
+
+    private final long first;
+    private int[] records = new int[16];
+    private int[] offsets = new int[16];
+    private int marks;
+    private int count;
+    private int end = FileHeader.BYTES;
+
+    SegmentOffsets(long first) {
+        this.first = first;
+    }
+
+    /** Notes the next record by its size in the file. */
+    synchronized void add(int bytes) {
+        if (marks == 0 || end + bytes - offsets[marks - 1] > SPAN) {
+            if (marks == records.length) {
+                records = Arrays.copyOf(records, 2 * marks);
+                offsets = Arrays.copyOf(offsets, 2 * marks);
+            }
+            records[marks] = count;
+            offsets[marks++] = end;
+        }
+        count++;
+        end += bytes;
+    }
+
+    /** Notes the records from the position of a buffer to its limit. */
+    synchronized void addAll(ByteBuffer frames) {
+        for (int at = frames.position(); at < frames.limit(); at += Frame.size(Frame.length(frames, at))) {
+            add(Frame.size(Frame.length(frames, at)));
+        }
+    }
+
+    /** Returns the offset of a record at or shortly before a position. */
+    synchronized int floor(long position) {
+        return position - first >= count || marks == 0 ? end : offsets[mark(position)];
+    }
+
+    /** Returns an offset shortly after the record at a position. */
+    synchronized int ceiling(long position) {
+        int next = mark(position) + 1;
+        return next < marks ? offsets[next] : end;
+    }
+
+    private int mark(long position) {
+        int found = Arrays.binarySearch(records, 0, marks, (int) Math.max(0, Math.min(count, position - first)));
+        return found >= 0 ? found : -found - 2;
+    }
+}
