@@ -1,7 +1,9 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.journal.LogIndex;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +17,21 @@ public record Identity(String name, @Nullable String key) {
     /** The flag in a record that a key follows the name. */
     static final int HAS_KEY = 1;
 
+    /** By name, then by key; the order of packs. */
+    public static final Comparator<Identity> ORDER =
+            (one, other) -> LogIndex.compare(one.name, one.key, other.name, other.key);
+
     /** The same object under another name. */
     public Identity named(String other) {
         return new Identity(other, key);
+    }
+
+    public static Identity of(LogIndex.Named named) {
+        return new Identity(named.name(), named.key());
+    }
+
+    public LogIndex.Named inLog() {
+        return new LogIndex.Named(name, key);
     }
 
     public int flag() {

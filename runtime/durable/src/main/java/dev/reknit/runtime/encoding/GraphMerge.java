@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.StoredGraph.Piece;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
@@ -39,6 +40,37 @@ public final class GraphMerge {
         while (!open.isEmpty()) {
             stored.scan().object(stored, open.remove(), number -> add(number, open));
         }
+    }
+
+    /** Keeps unreachable objects too, since a live object may refer to them again. */
+    public void keepAll() {
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            kept.set(slot, stored.slots().classes[slot] != 0);
+        }
+    }
+
+    /** Returns whether a kept object of a class has a field that refers to a collection with elements. */
+    public boolean hasElementsIn(String className, String field) {
+        for (int slot = kept.nextSetBit(0); slot >= 0; slot = kept.nextSetBit(slot + 1)) {
+            Descriptor type = stored.typeOf(slot).descriptor;
+            if (type.name().equals(className)) {
+                List<Long> collections = new ArrayList<>(1);
+                ByteInput in = stored.input(slot);
+                type.fields()
+                        .forEach(each -> stored.scan()
+                                .skip(each.letter(), in, each.name().equals(field) ? collections::add : null));
+                if (collections.stream().anyMatch(each -> hasElements(stored.slot(each)))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean hasElements(int slot) {
+        ByteInput in = stored.input(slot);
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
+        return !in.atEnd() || !stored.pieces(slot).isEmpty();
     }
 
     private void add(long number, Deque<Integer> open) {

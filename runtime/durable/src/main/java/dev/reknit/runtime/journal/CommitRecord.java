@@ -109,6 +109,15 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         return to.flip();
     }
 
+    /** Returns the data of this record with only one section, and without arguments. */
+    public ByteBuffer only(Section section) {
+        byte[] method = method().getBytes(StandardCharsets.UTF_8);
+        ByteBuffer to = ByteBuffer.allocate(9 * NUMBER_BYTES + method.length + section.data.remaining());
+        putHead(to, flags, millis, method, 1);
+        putSection(to, section.object, section.root, section.base, section.hash, section.data.remaining());
+        return to.put(section.data.duplicate()).flip();
+    }
+
     /** Returns the label of a method that is given as {@code Class.method(parameters)}. */
     public static byte[] labelOf(String method) {
         int parameters = method.indexOf('(');
@@ -147,7 +156,8 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         return 1L + (Integer.SIZE - Integer.numberOfLeadingZeros(length | 1) + 6) / 7 + length;
     }
 
-    static void putNumber(ByteBuffer to, long value) {
+    /** Writes a number in 1 to {@value #NUMBER_BYTES} bytes. */
+    public static void putNumber(ByteBuffer to, long value) {
         long rest = value;
         for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
             to.put((byte) (rest | 0x80));
@@ -155,7 +165,8 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
         to.put((byte) rest);
     }
 
-    private static long number(ByteBuffer from) {
+    /** Reads a number. */
+    public static long number(ByteBuffer from) {
         long value = 0;
         for (int shift = 0; ; shift += 7) {
             byte next = from.get();
@@ -167,7 +178,7 @@ public record CommitRecord(int flags, long millis, ByteBuffer label, List<Sectio
     }
 
     /** Reads a length and as many bytes. */
-    static ByteBuffer block(ByteBuffer from) {
+    public static ByteBuffer block(ByteBuffer from) {
         int length = Math.toIntExact(number(from));
         ByteBuffer block = from.slice(from.position(), length);
         from.position(from.position() + length);

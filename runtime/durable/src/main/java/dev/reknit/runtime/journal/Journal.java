@@ -139,6 +139,7 @@ public final class Journal {
      */
     public ReplayResult resume(
             Object self,
+            RecordSource records,
             long number,
             long after,
             long hash,
@@ -146,14 +147,15 @@ public final class Journal {
             LongFunction<@Nullable Object> objects,
             ReplayListener listener) {
         arguments.allow(types);
-        LoggedObject there = log.resume(number, hash);
+        LoggedObject there = records.logged();
+        log.resume(number, there, hash);
         if (there == null) {
             return ReplayResult.NONE;
         }
         if (there.last() > after && store().failure() == null) {
             store().awaitDurable(there.last()); // Another object with this name may have lived in this process.
         }
-        ReplayResult result = new Replay(this, self, there, after, types, objects, listener).run();
+        ReplayResult result = new Replay(this, self, there, after, types, objects, listener).run(records);
         index.recovered(there);
         return result;
     }
@@ -184,11 +186,6 @@ public final class Journal {
             hash(hashNow);
             ofFirstVersion = false;
         }
-    }
-
-    /** Reads what the log has of the object, among others. */
-    public void read(LoggedObject object, long from, RecordReader reader) {
-        index.read(store(), object, from, reader);
     }
 
     /** Lets calls be written from now on. */

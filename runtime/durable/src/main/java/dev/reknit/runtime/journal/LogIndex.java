@@ -3,9 +3,16 @@ package dev.reknit.runtime.journal;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +31,29 @@ public final class LogIndex implements RecordReader {
     private final UnitIndex units = new UnitIndex();
     private final ObjectRecords records = new ObjectRecords();
 
-    private record Named(String name, @Nullable String key) {}
+    /** The keys of {@link #numbers}, in order. Null until somebody pages through them. */
+    private @Nullable NavigableSet<Named> sorted;
+
+    /** The positions of the tombstones that no pack has yet. */
+    private final Map<Named, Long> removed = new ConcurrentHashMap<>();
+
+    /** The name and key of an object. */
+    public record Named(String name, @Nullable String key) implements Comparable<Named> {
+        @Override
+        public int compareTo(Named other) {
+            return compare(name, key, other.name, other.key);
+        }
+    }
+
+    /** Compares two objects by name, then by key; no key comes first. */
+    public static int compare(String name, @Nullable String key, String otherName, @Nullable String otherKey) {
+        if (!name.equals(otherName)) {
+            return name.compareTo(otherName);
+        }
+        return key == null || otherKey == null
+                ? Boolean.compare(key != null, otherKey != null)
+                : key.compareTo(otherKey);
+    }
 
     @Override
     public void read(long position, int type, ByteBuffer data) {
@@ -43,7 +72,13 @@ public final class LogIndex implements RecordReader {
                 CommitRecord commit = CommitRecord.read(data);
                 for (CommitRecord.Section each : commit.sections()) {
                     if (each.isInline() || each.spilledAt() != 0) {
-                        object(each.object()).committed(position, each.spilledAt(), commit.isOfCall());
+                        object(each.object())
+                                .committed(
+                                        position,
+                                        each.spilledAt(),
+                                        each.base(),
+                                        commit.isOfCall(),
+                                        commit.sections().size());
                     }
                 }
             }
@@ -54,13 +89,46 @@ public final class LogIndex implements RecordReader {
         }
     }
 
-    /** Takes note of a declaration; what it is of. */
-    LoggedObject declared(long position, Declaration declaration) {
-        long number = declaration.objectAt(position);
-        numbers.put(new Named(declaration.name(), declaration.key()), number);
-        LoggedObject declared = object(number);
+    /** Notes a declaration, and returns its object. */
+    synchronized LoggedObject declared(long position, Declaration declaration) {
+        LoggedObject declared = name(declaration.objectAt(position), declaration.name(), declaration.key());
         declared.declared(position);
         return declared;
+    }
+
+    /** Gives the object with a number a name and key, and returns it. */
+    public synchronized LoggedObject name(long number, String name, @Nullable String key) {
+        Named named = new Named(name.intern(), key);
+        LoggedObject object = object(number);
+        if (!named.equals(object.named())) {
+            object.named(named);
+        }
+        put(named, number);
+        return object;
+    }
+
+    private void put(Named named, long number) {
+        if (numbers.put(named, number) == null && sorted != null) {
+            sorted.add(named);
+        }
+    }
+
+    private void remove(Named named, long number) {
+        if (numbers.remove(named, number) && sorted != null) {
+            sorted.remove(named);
+        }
+    }
+
+    /** Returns the object with a number. Creates it under a name and key if the log has nothing of it. */
+    public synchronized LoggedObject findOrName(long number, String name, @Nullable String key) {
+        LoggedObject known = objects.get(number);
+        return known != null && known.named() != null ? known : name(number, name, key);
+    }
+
+    /** Notes the mark of a void record. A replay writes it without a declaration, so the object may have been evicted. */
+    synchronized void aborted(LoggedObject object, long position, long entry) {
+        object.aborted(position, entry);
+        objects.putIfAbsent(object.number(), object);
     }
 
     /** Takes note of what became of an atomic unit. */
@@ -69,7 +137,10 @@ public final class LogIndex implements RecordReader {
             for (UnitRecord.Part each : record.parts()) {
                 LoggedObject object = objects.get(each.object());
                 if (object != null) {
-                    object.decided(position, each.position());
+                    object.decided(
+                            position,
+                            each.position(),
+                            record.parts().size() > 1 || !record.stores().isEmpty());
                 }
             }
         }
@@ -111,20 +182,79 @@ public final class LogIndex implements RecordReader {
         return numbers.getOrDefault(new Named(name, key), 0L);
     }
 
-    /** An object goes by another name from now on. */
-    public void pass(String from, String to, @Nullable String key, long number) {
+    /** Lets an object be found by another name. */
+    public synchronized void pass(String from, String to, @Nullable String key, long number) {
         if (number != 0) {
-            numbers.remove(new Named(from, key), number);
-            numbers.putIfAbsent(new Named(to, key), number);
+            remove(new Named(from, key), number);
+            if (numberOf(to, key) == 0) {
+                put(new Named(to, key), number);
+            }
         }
     }
 
-    /** The object with a name and key was given up: what there is of it so far is nobody's. */
-    public void forget(String name, @Nullable String key) {
-        Long number = numbers.remove(new Named(name, key));
-        if (number != null) {
-            objects.remove(number);
+    /** As {@link #pass}, once the log has the new name. */
+    public synchronized void renamed(String from, String to, @Nullable String key, long number) {
+        pass(from, to, key, number);
+        if (number != 0) {
+            object(number).named(new Named(to, key));
         }
+    }
+
+    /** Notes the tombstone of an object, which may have had more numbers than the log declares. */
+    public synchronized void forget(String name, @Nullable String key, Collection<Long> had, long position) {
+        Named named = new Named(name.intern(), key);
+        removed.put(named, position);
+        long number = numberOf(name, key);
+        remove(named, number);
+        objects.remove(number);
+        had.forEach(objects::remove);
+    }
+
+    /** Returns the tombstones that no pack has yet, with their positions. An erasure removes its own. */
+    public Map<Named, Long> removed() {
+        return removed;
+    }
+
+    /** Forgets the records up to a position, which packs have, and the passive objects without a later one. */
+    public void discardUpTo(long position, Predicate<Named> isLive) {
+        for (LoggedObject each : objects.values()) {
+            each.discardUpTo(position);
+            Named named = each.named();
+            // An object that becomes live after this check declares itself before it writes.
+            if (each.last() <= position && (named == null || !isLive.test(named))) {
+                evict(each, position);
+            }
+        }
+        numbers.forEach(this::removeIfEvicted);
+        removed.values().removeIf(each -> each <= position);
+    }
+
+    private synchronized void evict(LoggedObject object, long position) {
+        if (object.last() <= position) {
+            objects.remove(object.number());
+        }
+    }
+
+    private synchronized void removeIfEvicted(Named named, long number) {
+        if (!objects.containsKey(number)) {
+            remove(named, number);
+        }
+    }
+
+    /** Returns the first declared objects after one. */
+    public synchronized List<Named> after(Named previous, int limit) {
+        sorted = sorted == null ? new TreeSet<>(numbers.keySet()) : sorted;
+        List<Named> page = new ArrayList<>();
+        for (Iterator<Named> rest = sorted.tailSet(previous, false).iterator();
+                page.size() < limit && rest.hasNext(); ) {
+            page.add(rest.next());
+        }
+        return page;
+    }
+
+    /** Returns the number of objects and tombstones in memory. */
+    public int size() {
+        return objects.size() + removed.size();
     }
 
     /** Whether a run of the program ended in good order behind a position: no call was under way there that never came to its end. */

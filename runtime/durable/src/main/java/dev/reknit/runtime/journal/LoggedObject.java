@@ -1,186 +1,228 @@
 package dev.reknit.runtime.journal;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.RecordReader;
+import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log has of one object. Written with the object's lock held; where its records begin and end, every thread
- * may ask.
+ * The index of the log records of one object. Thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
 public final class LoggedObject {
     private static final AtomicLongFieldUpdater<LoggedObject> LAST =
             AtomicLongFieldUpdater.newUpdater(LoggedObject.class, "last");
-    private static final AtomicLongFieldUpdater<LoggedObject> LAST_CHECKPOINT =
-            AtomicLongFieldUpdater.newUpdater(LoggedObject.class, "lastCheckpoint");
 
     private final long number;
-    private volatile long birth;
-    private volatile long first;
+    private final Positions positions = new Positions();
+    private LogIndex.@Nullable Named named;
+    private boolean isWhole;
     private volatile long last;
-    private volatile long lastCheckpoint;
+    private long lastCheckpoint;
+    private long lastImage;
+    private long lastUnit;
     private long entries;
 
-    /** Between these two positions it has no record, so the log may have been cut off there. Guarded by this object. */
-    private long idleAfter;
+    /** The void records, with the positions of their marks; null before the first. */
+    private @Nullable NavigableMap<Long, Long> aborted;
 
-    private long idleUntil;
-
-    /** The entries that were given up, with the positions of their marks. A call around one on another object gives it up without the lock. */
-    private final ConcurrentSkipListMap<Long, Long> aborted = new ConcurrentSkipListMap<>();
-
-    /** Where checkpoints end of atomic units that nothing has decided; null before the first. A crash may leave some for ever. */
-    private volatile @Nullable Set<Long> undecided;
+    /** Where the changes of undecided atomic calls end; null before the first. A crash may leave some for ever. */
+    private @Nullable NavigableSet<Long> undecided;
 
     LoggedObject(long number) {
         this.number = number;
     }
 
-    void declared(long position) {
-        if (position == number) {
-            birth = position;
-        }
+    synchronized void declared(long position) {
+        isWhole |= position == number;
         note(position);
     }
 
-    void called(long position) {
+    synchronized void called(long position) {
         entries++;
         note(position);
     }
 
-    void aborted(long position, long entry) {
-        aborted.put(entry, position);
+    synchronized void aborted(long position, long entry) {
+        noteMark(position, entry);
         note(position);
     }
 
-    /** Notes a redo record; {@code spilledAt} is as in its section. */
-    void committed(long position, long spilledAt, boolean isOfCall) {
+    private void noteMark(long position, long entry) {
+        aborted = aborted == null ? new TreeMap<>() : aborted;
+        aborted.put(entry, position);
+    }
+
+    /** Notes a redo record of some objects; {@code spilledAt} and {@code base} are as in this one's section. */
+    synchronized void committed(long position, long spilledAt, long base, boolean isOfCall, int objects) {
         entries += isOfCall ? 1 : 0;
         if (spilledAt != 0) {
-            decided(position, spilledAt);
+            decided(position, spilledAt, objects > 1);
         } else {
-            LAST_CHECKPOINT.lazySet(this, position);
+            lastCheckpoint = position;
+            lastImage = base == 0 ? position : lastImage;
+            lastUnit = objects > 1 ? position : lastUnit;
             note(position);
         }
     }
 
-    /** Returns whether any of its records is marked as void. */
-    public boolean hasAborted() {
-        return !aborted.isEmpty();
-    }
-
-    void checkpointed(long position, LoggedPart part) {
+    synchronized void checkpointed(long position, LoggedPart part) {
         if (part.isLast() && part.ofUnit()) {
-            undecided().add(position);
+            undecided = undecided == null ? new TreeSet<>() : undecided;
+            undecided.add(position);
         } else if (part.isLast()) {
             lastCheckpoint = position;
         }
         note(position);
     }
 
-    private Set<Long> undecided() {
-        Set<Long> all = undecided;
-        if (all == null) {
-            all = ConcurrentHashMap.newKeySet();
-            undecided = all;
-        }
-        return all;
-    }
-
-    /** A record says that an atomic unit is kept, of which a checkpoint ends at a position. What has the state as of then has to be as safe as that. */
-    void decided(long position, long checkpoint) {
-        if (undecided().remove(checkpoint)) {
+    /** Notes the record that commits the logged checkpoint of an atomic call. */
+    synchronized void decided(long position, long checkpoint, boolean isShared) {
+        if (undecided != null && undecided.remove(checkpoint)) {
             lastCheckpoint = checkpoint;
+            lastUnit = isShared ? position : lastUnit;
             note(position);
         }
     }
 
-    /** Whether a checkpoint that ends at a position is of an atomic unit that nothing has decided. */
-    public boolean isUndecided(long checkpoint) {
-        Set<Long> all = undecided;
-        return all != null && all.contains(checkpoint);
-    }
-
     private void note(long position) {
-        if (first == 0) {
-            first = position;
-        }
-        LAST.lazySet(this, position);
+        positions.add(position);
+        LAST.lazySet(this, Math.max(last, position));
     }
 
-    /** Its number in the log. */
+    /** Notes a record that compaction has moved into a pack. Idempotent. */
+    public synchronized void carried(long position, int type, ByteBuffer data) {
+        if (type == RecordType.ABORT) {
+            noteMark(position, data.getLong(data.position() + Long.BYTES));
+        } else if (type == RecordType.COMMIT || type == RecordType.CHECKPOINT) {
+            lastCheckpoint = Math.max(lastCheckpoint, position);
+        }
+        LAST.lazySet(this, Math.max(last, position));
+    }
+
+    /** Reads its records after one position, up to another. They have to be durable. */
+    public void read(DirectAccess.LogRanges log, long after, long until, RecordReader reader) {
+        long[] runs;
+        synchronized (this) {
+            runs = positions.runsAfter(after);
+        }
+        for (long run : runs) {
+            log.read(Math.max(after + 1, Positions.first(run)), Math.min(until, Positions.last(run)), reader);
+        }
+    }
+
+    /** Returns its number in the log. */
     public long number() {
         return number;
     }
 
-    /** Whether the log has all of it, from its first declaration. */
-    public boolean isWhole() {
-        return birth != 0;
+    /** Returns the name and key that the store has it under; null if nothing declares them. */
+    public synchronized LogIndex.@Nullable Named named() {
+        return named;
     }
 
-    /** Where its first record is. */
-    public long first() {
-        return first;
+    synchronized void named(LogIndex.Named now) {
+        named = now;
     }
 
-    /** From where to read the log for its records behind a position. */
+    /** Returns whether the log has all of it, from its first declaration. */
+    public synchronized boolean isWhole() {
+        return isWhole;
+    }
+
+    /** Returns the position of its first record in the log; 0 if there is none. */
+    public synchronized long first() {
+        return positions.first();
+    }
+
+    /** Returns the position of its first record after one; {@link Long#MAX_VALUE} if there is none. */
     public synchronized long firstAfter(long position) {
-        return Math.max(Math.max(position + 1, first), position >= idleAfter ? idleUntil : 0);
+        return positions.higher(position);
     }
 
-    /**
-     * If it has no record behind a checkpoint, {@link #firstAfter} skips the log up to a position from now on, also when more records come.
-     *
-     * @param end all records before it have been noted
-     * @return whether it has none
-     */
-    public synchronized boolean skipIfIdleSince(long checkpoint, long end) {
-        long known = last;
-        if (known > checkpoint) {
-            return false;
-        }
-        idleUntil = known == idleAfter ? Math.max(idleUntil, end) : end;
-        idleAfter = known;
-        return true;
-    }
-
-    /** Where its last record is. */
+    /** Returns the position of its last record. */
     public long last() {
         return last;
     }
 
-    /** Where the last checkpoint ends that is in the log; 0 if there is none. */
-    public long lastCheckpoint() {
+    /** Returns the position of its last record in the log up to one; 0 if there is none. */
+    public synchronized long lastUpTo(long position) {
+        return positions.floor(position);
+    }
+
+    /** Returns where its last redo record or logged checkpoint ends; 0 if there is none. */
+    public synchronized long lastCheckpoint() {
         return lastCheckpoint;
     }
 
-    /** How many calls there are, those that were given up among them. */
-    public long entries() {
+    /** Returns the position of a valid redo record with its whole state; 0 if none is known. */
+    public synchronized long lastImage() {
+        return isTrueAt(lastImage) ? lastImage : 0;
+    }
+
+    /** Returns the position of the last atomic call that it shared with another object or store; 0 for none. */
+    public synchronized long lastUnit() {
+        return lastUnit;
+    }
+
+    /** Returns the number of calls, including void ones. */
+    public synchronized long entries() {
         return entries;
     }
 
-    /** Forgets what was given up, mark and all, before a position from which on alone the log will be read. */
-    public void forgetBefore(long position) {
-        aborted.values().removeIf(mark -> mark <= position);
+    /** Returns whether the checkpoint that ends at a position belongs to an undecided atomic call. */
+    public synchronized boolean isUndecided(long checkpoint) {
+        return undecided != null && undecided.contains(checkpoint);
     }
 
-    /** Whether a call did not happen after all. */
-    public boolean isAborted(long position) {
-        return !aborted.isEmpty() && aborted.containsKey(position);
+    /** Returns where its last undecided checkpoint up to a position ends; 0 if there is none. */
+    public synchronized long undecidedUpTo(long position) {
+        return undecided == null ? 0 : Objects.requireNonNullElse(undecided.floor(position), 0L);
     }
 
-    /** Whether there are calls between two positions that did not happen after all. */
-    public boolean hasAbortedBetween(long after, long before) {
-        return after + 1 < before && !aborted.subMap(after + 1, before).isEmpty();
+    /** Forgets the marks of void records up to a position, from which on alone the log will be read. */
+    public synchronized void forgetBefore(long position) {
+        if (aborted != null) {
+            aborted.values().removeIf(mark -> mark <= position);
+        }
     }
 
-    /** Whether a state as of a position has in it nothing that was given up later. */
-    public boolean isTrueAt(long position) {
-        return aborted.isEmpty()
+    /** Forgets the records up to a position, which are pruned or packed. */
+    public synchronized void discardUpTo(long position) {
+        positions.removeUpTo(position);
+        isWhole &= number > position;
+        if (undecided != null) {
+            undecided.headSet(position, true).clear();
+        }
+    }
+
+    /** Returns whether any of its records is marked as void. */
+    public synchronized boolean hasAborted() {
+        return aborted != null && !aborted.isEmpty();
+    }
+
+    /** Returns whether a record is void. */
+    public synchronized boolean isAborted(long position) {
+        return aborted != null && aborted.containsKey(position);
+    }
+
+    /** Returns whether there are void records between two positions. */
+    public synchronized boolean hasAbortedBetween(long after, long before) {
+        return aborted != null
+                && after + 1 < before
+                && !aborted.subMap(after + 1, before).isEmpty();
+    }
+
+    /** Returns whether the state as of a position includes nothing that was rolled back later. */
+    public synchronized boolean isTrueAt(long position) {
+        return aborted == null
                 || aborted.headMap(position, true).values().stream().noneMatch(mark -> mark > position);
     }
 }

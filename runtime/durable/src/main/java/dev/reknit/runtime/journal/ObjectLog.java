@@ -57,13 +57,11 @@ public final class ObjectLog {
         this.key = key;
     }
 
-    /** Continues from a recovered state; returns the index entry, or null if the log has no record of the object. */
-    @Nullable
-    LoggedObject resume(long knownNumber, long knownHash) {
+    /** Continues from a recovered state; {@code records} is null if the store has no log record of the object. */
+    void resume(long knownNumber, @Nullable LoggedObject records, long knownHash) {
         number = knownNumber != 0 ? knownNumber : index.numberOf(name, key);
-        logged = index.find(number);
+        logged = records;
         hash = knownHash;
-        return logged;
     }
 
     void open() {
@@ -173,8 +171,8 @@ public final class ObjectLog {
     }
 
     /** Enters a {@link CommitRecord} into the index. */
-    public void committed(long position, long spilledAt, boolean isOfCall) {
-        logged().committed(position, spilledAt, isOfCall);
+    public void committed(long position, long spilledAt, long base, boolean isOfCall, int objects) {
+        logged().committed(position, spilledAt, base, isOfCall, objects);
         isCut = true;
     }
 
@@ -250,12 +248,14 @@ public final class ObjectLog {
     public void forgetBefore(long position) {
         if (logged != null) {
             logged.forgetBefore(position);
+            logged.discardUpTo(store().first() - 1);
         }
     }
 
     /** Appends the mark that a call did not happen, or that a checkpoint has what did not; the position of the mark. */
     public long abort(long entry) {
-        return append(RecordType.ABORT, to -> writeMark(to, entry), position -> logged().aborted(position, entry));
+        return append(
+                RecordType.ABORT, to -> writeMark(to, entry), position -> index.aborted(logged(), position, entry));
     }
 
     private void writeMark(ByteBuffer to, long entry) {

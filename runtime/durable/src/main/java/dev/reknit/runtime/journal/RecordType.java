@@ -40,6 +40,9 @@ public final class RecordType {
     /** A {@link CommitRecord}. */
     public static final int COMMIT = 11;
 
+    /** The number of the newest pack, and the position up to which the packs replace the log. */
+    public static final int PACKS = 12;
+
     /**
      * Set in the method number of a {@link #RETURNED} call that has a secret for its UUIDs. Older releases skip unknown
      * record types, but reject an unknown method, even in a store that has no format version.

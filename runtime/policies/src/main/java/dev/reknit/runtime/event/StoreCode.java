@@ -58,6 +58,9 @@ public enum StoreCode implements Condition {
     STORE_URL_IGNORED(WARN, "url ignored, the store uses a local folder", "store setting", "set the property to jdbc"),
     STORE_CLOSE_FAILED(WARN, "store could not be closed cleanly", "failure", ""),
     STORE_SHUTDOWN_TASK_FAILED(ERROR, "shutdown task of a store failed", "failure", ""),
+    COMPACTION_FAILED(ERROR, "compaction failed, the journal keeps growing", "store failure", ""),
+    PACK_INDEX_REBUILT(WARN, "damaged index of a pack rebuilt", "store failure", ""),
+    OUTBOX_NOT_LOADED(ERROR, "object with pending outbox messages could not be loaded", "object failure", ""),
     STORE_PURGE_FAILED(WARN, "records of deleted objects not purged from the journal", "store failure", ""),
     DIRECTORY_FSYNC_UNSUPPORTED(
             WARN,

@@ -272,6 +272,11 @@ final class FolderAccess implements DirectAccess {
         });
     }
 
+    @Override
+    public String toString() {
+        return folder.toString();
+    }
+
     private interface Seek {
         long offset(RecordCursor cursor) throws IOException;
     }

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.LogVolume;
 import dev.reknit.runtime.durable.commit.RedoJournal;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -439,6 +440,9 @@ public final class UnsavedState implements ObjectTable.Listener {
         durable.takenBackParts().checkpointTaken();
         numberedBefore = table.last();
         Object self = Objects.requireNonNull(durable.object());
+        if (volume.needsImage() && !changed.isEmpty() && LogCheckpoint.isPacked(durable)) {
+            changedAnything();
+        }
         boolean whole = !hasCheckpoint() || !changed.isKnown() || !underWay.isKnown();
         EncodedCheckpoint taken = beginEncoding(whole);
         GraphEncoding encoding = taken.encoding();
@@ -496,6 +500,12 @@ public final class UnsavedState implements ObjectTable.Listener {
     public void keep(EncodedCheckpoint taken, long position) {
         numberedBefore = Long.MAX_VALUE;
         if (position != baseline.position()) {
+            if (taken.base() == 0) {
+                if (LogCheckpoint.isPacked(durable)) {
+                    volume.reset();
+                }
+                volume.image(taken.records().chunkBytes());
+            }
             volume.add(1, taken.records().chunkBytes());
             if (!baseline.isConstructed()) {
                 changedByCall(false);

@@ -27,6 +27,8 @@ public final class CheckpointDirectory implements RecordReader {
     private static final int GIVEN_UP = 2;
     private static final int NAMES_CHECKPOINTS = 4;
     private static final int DELETED = 8;
+    private static final int REMOVED = 16;
+    private static final int HAS_NUMBERS = DELETED | REMOVED;
 
     /** So many records more than there are objects may be kept because of old entries. */
     private static final int SLACK = 16;
@@ -88,9 +90,10 @@ public final class CheckpointDirectory implements RecordReader {
                 continue;
             }
             entries.remove(identity);
-            index.forget(identity.name(), identity.key());
+            List<Long> numbers = (flags & HAS_NUMBERS) == 0 ? List.of() : longs(data);
+            index.forget(identity.name(), identity.key(), numbers, position);
             if ((flags & DELETED) != 0) {
-                unfinished.add(new Deleted(identity, longs(data), position));
+                unfinished.add(new Deleted(identity, numbers, position));
             }
         }
     }
@@ -135,7 +138,7 @@ public final class CheckpointDirectory implements RecordReader {
             int flags = data.get();
             Long end = until.get(Identity.read(data, flags));
             Entry unused = entry(data, flags);
-            if ((flags & DELETED) != 0) {
+            if ((flags & HAS_NUMBERS) != 0) {
                 List<Long> alsoUnused = longs(data);
             }
             if (end == null || position > end) {
@@ -157,7 +160,7 @@ public final class CheckpointDirectory implements RecordReader {
             int flags = data.get();
             Identity unused = Identity.read(data, flags);
             Entry entry = entry(data, flags);
-            if ((flags & DELETED) != 0) {
+            if ((flags & HAS_NUMBERS) != 0) {
                 List<Long> numbers = longs(data);
             }
             if ((flags & GIVEN_UP) != 0
@@ -175,7 +178,7 @@ public final class CheckpointDirectory implements RecordReader {
         while (data.hasRemaining()) {
             int flags = data.get();
             to.accept(Identity.read(data, flags), (flags & GIVEN_UP) == 0 ? entry(data, flags) : null);
-            if ((flags & DELETED) != 0) {
+            if ((flags & HAS_NUMBERS) != 0) {
                 List<Long> unused = longs(data);
             }
         }
@@ -187,24 +190,53 @@ public final class CheckpointDirectory implements RecordReader {
     }
 
     /**
-     * Writes down that an object is to be deleted for good, and takes it out.
+     * Appends one record with the tombstones of some objects.
      *
-     * @param numbers that it has in the log
-     * @return the position of the record, which may not be safe yet
+     * @param objects with the numbers that they have in the log
+     * @param erases whether their bytes have to be erased, which a crash leaves to the next opening
+     * @return the position of the record, which may not be durable yet
      */
-    public synchronized long giveUp(Store store, Identity identity, Collection<Long> numbers) {
+    public synchronized long giveUp(Store store, Map<Identity, Set<Long>> objects, boolean erases) {
         long position = store.append(
                 RecordType.OBJECTS,
-                to -> {
-                    to.put((byte) (identity.flag() | GIVEN_UP | DELETED));
+                to -> objects.forEach((identity, numbers) -> {
+                    to.put((byte) (identity.flag() | GIVEN_UP | (erases ? DELETED : REMOVED)));
                     identity.write(to);
                     putLongs(to, numbers);
-                },
+                }),
                 Durability.ASYNC);
-        entries.remove(identity);
-        index.forget(identity.name(), identity.key());
-        unfinished.add(new Deleted(identity, List.copyOf(numbers), position));
+        objects.forEach((identity, numbers) -> {
+            entries.remove(identity);
+            index.forget(identity.name(), identity.key(), numbers, position);
+            if (erases) {
+                unfinished.add(new Deleted(identity, List.copyOf(numbers), position));
+            }
+        });
         return position;
+    }
+
+    /** Passes on the numbers that the tombstones in a record name. */
+    public static void forEachRemoved(ByteBuffer data, BiConsumer<Identity, List<Long>> to) {
+        while (data.hasRemaining()) {
+            int flags = data.get();
+            Identity identity = Identity.read(data, flags);
+            Entry unused = entry(data, flags);
+            if ((flags & HAS_NUMBERS) != 0) {
+                to.accept(identity, longs(data));
+            }
+        }
+    }
+
+    /** Drops an entry that a pack has made obsolete, unless the object has another by now. */
+    public synchronized void packed(Identity identity, Entry entry) {
+        entries.remove(identity, entry);
+    }
+
+    /** Appends all entries again, if one is before a position where the log is about to be pruned. */
+    public synchronized void carryPast(Store store, long position) {
+        if (from < position && !entries.isEmpty()) {
+            carry(store);
+        }
     }
 
     /** Nothing is left of some objects. */
@@ -217,7 +249,7 @@ public final class CheckpointDirectory implements RecordReader {
         if (!entry.isCalledAs(entries.put(identity, entry))) {
             for (String each : entry.formerNames()) {
                 entries.remove(identity.named(each));
-                index.pass(each, identity.name(), identity.key(), entry.number());
+                index.renamed(each, identity.name(), identity.key(), entry.number());
             }
         }
     }

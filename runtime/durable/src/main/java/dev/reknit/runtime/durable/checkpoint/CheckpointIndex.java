@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +85,7 @@ public final class CheckpointIndex {
             }
         }
         Collections.reverse(newestFirst);
-        return base == 0 ? newestFirst : null;
+        return base == 0 && all.contains(newest) ? newestFirst : null;
     }
 
     /** Takes out those of an object that are not needed if so many are kept. */
@@ -105,18 +106,30 @@ public final class CheckpointIndex {
     }
 
     /** Takes out those of an object that are of a state before a position. */
-    public synchronized List<StoredCheckpoint> takeBefore(Identity identity, long position) {
+    public List<StoredCheckpoint> takeBefore(Identity identity, long position) {
+        return take(identity, each -> each.position() < position);
+    }
+
+    /** Takes out some of an object. */
+    public synchronized List<StoredCheckpoint> take(Identity identity, Predicate<StoredCheckpoint> which) {
         List<StoredCheckpoint> all = byObject.get(identity);
         if (all == null) {
             return List.of();
         }
-        List<StoredCheckpoint> taken =
-                all.stream().filter(each -> each.position() < position).toList();
+        List<StoredCheckpoint> taken = all.stream().filter(which).toList();
         all.removeAll(taken);
         if (all.isEmpty()) {
             byObject.remove(identity);
         }
         return taken;
+    }
+
+    /** Returns the size of all files. */
+    public synchronized long bytes() {
+        return byObject.values().stream()
+                .flatMap(List::stream)
+                .mapToLong(each -> each.snapshot().bytes())
+                .sum();
     }
 
     /**
@@ -134,13 +147,13 @@ public final class CheckpointIndex {
             LoggedObject logged = index.find(each.get(each.size() - 1).header().number());
             if (logged != null) {
                 checkpointed.add(logged.number());
-                if (!logged.skipIfIdleSince(oldest.position(), end)) {
+                if (logged.last() > oldest.position()) {
                     from = Math.min(from, oldest.position() + 1);
                 }
             }
         }
         for (LoggedObject each : index.all()) {
-            if (!checkpointed.contains(each.number())) {
+            if (!checkpointed.contains(each.number()) && each.first() != 0) {
                 from = Math.min(from, each.first());
             }
         }

@@ -48,6 +48,7 @@ public final class CheckpointTask {
     private long changes;
     private long position;
     private long pauseNanos;
+    private boolean isLogged;
     /** Whether nothing in it may still be taken back; otherwise those before it stay. */
     private boolean settled;
 
@@ -119,6 +120,10 @@ public final class CheckpointTask {
                         replicas.ship();
                     }
                 }
+            } else if (isLogged && (reason == CheckpointReason.ASKED || reason == CheckpointReason.RELEASED)) {
+                store.store().awaitDurable(durable.log().last());
+            } else if (isLogged) {
+                store.store().hasten(durable.log().last());
             }
         } catch (ConcurrentModificationException busy) {
             putBack();
@@ -189,7 +194,8 @@ public final class CheckpointTask {
             // Another replica may have become the primary.
             self = Objects.requireNonNull(durable.object());
             unsaved = durable.unsaved();
-            return unsaved.unmarked().read(this::takeChanges);
+            isLogged = LogCheckpoint.replacesFile(durable, reason, needed) && LogCheckpoint.write(durable, isLast());
+            return !isLogged && unsaved.unmarked().read(this::takeChanges);
         } finally {
             pauseNanos = clock.nanoTime() - start;
             durable.lock().unlock();

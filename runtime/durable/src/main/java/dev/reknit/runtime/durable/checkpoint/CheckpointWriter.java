@@ -53,16 +53,19 @@ public final class CheckpointWriter {
 
     /** The same for a task that writes a checkpoint of an object, unless it finds that closed. */
     public CompletableFuture<@Nullable Void> submit(DurableObject of, Runnable checkpoint) {
-        return submit(() -> {
-            Writing now = new Writing(of, new CompletableFuture<>());
-            writing = now;
-            try {
-                checkpoint.run();
-            } finally {
-                writing = null;
-                now.end().complete(null);
-            }
-        });
+        return submit(() -> run(of, checkpoint));
+    }
+
+    /** Runs such a task within another one. */
+    public void run(DurableObject of, Runnable checkpoint) {
+        Writing now = new Writing(of, new CompletableFuture<>());
+        writing = now;
+        try {
+            checkpoint.run();
+        } finally {
+            writing = null;
+            now.end().complete(null);
+        }
     }
 
     /**

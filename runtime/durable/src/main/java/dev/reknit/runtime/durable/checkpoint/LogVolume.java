@@ -15,7 +15,17 @@ public final class LogVolume {
 
     private static final int SMALL = 1 << 16;
 
+    /** Smaller states share files. */
+    public static final int PACKED_BYTES = 1 << 20;
+
+    /** For a tiny state, this allows some 200 records between two images. */
+    private static final int IMAGE_SLACK = 16 << 10;
+
     private volatile long stateBytes;
+
+    /** The size of the last whole state in the log, if that is newer than the last file. */
+    private volatile long imageBytes;
+
     private long bytes;
     private long records;
 
@@ -24,8 +34,29 @@ public final class LogVolume {
         stateBytes = size;
     }
 
+    /** Returns the size of the last whole state that was saved. */
     public long stateBytes() {
-        return stateBytes;
+        return imageBytes != 0 ? imageBytes : stateBytes;
+    }
+
+    /** Notes a whole state in the log. */
+    public void image(long size) {
+        imageBytes = size;
+    }
+
+    /** Returns whether the state and the changes since are small enough for a pack. */
+    public boolean isSmall() {
+        return stateBytes() < PACKED_BYTES && bytes < 4L * PACKED_BYTES;
+    }
+
+    /** Returns whether loading the object would cost much more than its size. */
+    public boolean needsImage() {
+        return bytes + records * RECORD_OVERHEAD > 3 * stateBytes() + IMAGE_SLACK;
+    }
+
+    /** Returns whether compaction would have to carry or merge much. */
+    public boolean isLarge() {
+        return bytes > PACKED_BYTES;
     }
 
     public void add(long moreRecords, long moreBytes) {
@@ -34,6 +65,7 @@ public final class LogVolume {
     }
 
     public void reset() {
+        imageBytes = 0;
         records = 0;
         bytes = 0;
     }

@@ -2,13 +2,11 @@ package dev.reknit.runtime.durable.checkpoint;
 
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
-import dev.reknit.runtime.encoding.GraphDecoding;
-import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.LoggedPart;
 import dev.reknit.runtime.journal.ObjectLog;
+import dev.reknit.runtime.journal.RecordSource;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
@@ -25,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
-    private final StateTypes types;
+    private final Runnable restart;
     private final List<Part> parts = new ArrayList<>();
-    private GraphDecoding decoding;
+    private final EncodedRecords.Taker state;
 
     /** The last record of the log whose effect is in the state. */
     private long position;
@@ -38,6 +36,11 @@ public final class LoggedCheckpoints implements RecordReader {
     private long hash;
     private long calls;
     private long bytes;
+
+    /** The position and size of the last whole state that was applied. */
+    private long wholeAt;
+
+    private long wholeBytes;
 
     /** The position of the first commit that cannot be applied, since its base is missing; 0 if there is none. */
     private long gap;
@@ -57,15 +60,17 @@ public final class LoggedCheckpoints implements RecordReader {
     /**
      * Creates it.
      *
-     * @param logged what the log has of the object; null for nothing
-     * @param decoding has the records of the state so far; none if there is no state
-     * @param position the last record of the log whose effect is in that; 0 for none
+     * @param logged the index of the object's records; null if there are none
+     * @param position the last record whose effect is in the state so far; 0 for none
+     * @param restart discards that state, because a whole one follows
+     * @param state takes the encoded changes
      */
-    public LoggedCheckpoints(@Nullable LoggedObject logged, StateTypes types, GraphDecoding decoding, long position) {
+    public LoggedCheckpoints(
+            @Nullable LoggedObject logged, long position, Runnable restart, EncodedRecords.Taker state) {
         this.logged = logged;
-        this.types = types;
-        this.decoding = decoding;
         this.position = position;
+        this.restart = restart;
+        this.state = state;
     }
 
     /** Appends one, and gives its position. {@code ofUnit}: whether it counts only if an atomic unit is kept, whose record has the time. */
@@ -98,14 +103,15 @@ public final class LoggedCheckpoints implements RecordReader {
         return journal.checkpoint(types, all, stamp == null);
     }
 
-    /** Reads them. */
-    public void read(LogIndex index, Store store) {
+    /** Reads the records from the last whole state on. */
+    public void read(RecordSource records, Store store) {
         if (logged != null && logged.lastCheckpoint() > position) {
             if (store.failure() == null) {
-                store.awaitDurable(
-                        logged.lastCheckpoint()); // Another object with this name may have lived in this process.
+                // Another object with this name may have lived in this process.
+                store.awaitDurable(logged.lastCheckpoint());
             }
-            index.read(store, logged, logged.firstAfter(position), this);
+            long image = logged.lastImage();
+            records.read(image <= store.durable() ? Math.max(position, image - 1) : position, this);
         }
     }
 
@@ -165,7 +171,9 @@ public final class LoggedCheckpoints implements RecordReader {
     /** Moves on to a record; returns false if the state that it builds on is damaged or missing. */
     private boolean advance(long at, long base, boolean isCommit) {
         if (base == 0) {
-            decoding = new GraphDecoding(types);
+            restart.run();
+            wholeAt = at;
+            wholeBytes = 0;
             gap = 0;
             bytes = 0;
         } else if (base > position) {
@@ -180,11 +188,13 @@ public final class LoggedCheckpoints implements RecordReader {
 
     private void apply(int type, byte[] record) {
         bytes += record.length;
-        decoding.record(type, record);
+        wholeBytes += position == wholeAt ? record.length : 0;
+        state.take(type, record);
     }
 
-    public GraphDecoding decoding() {
-        return decoding;
+    /** Returns the size of the last whole state among the records; 0 if there was none. */
+    public long wholeBytes() {
+        return wholeBytes;
     }
 
     public long position() {

@@ -134,17 +134,26 @@ public final class CommandJournal implements CallJournal {
 
     @Override
     public void flush() {
-        logChanges(null);
+        logChanges(null, false);
+    }
+
+    @Override
+    public void save() {
+        logChanges(null, true);
+    }
+
+    private long logChanges(UndoLog log) {
+        return logChanges(log, true);
     }
 
     /** Appends a checkpoint and returns its position; {@code log} is null outside of calls. */
-    private long logChanges(@Nullable UndoLog log) {
+    private long logChanges(@Nullable UndoLog log, boolean savesReferred) {
         UnsavedState state = durable.unsaved();
         state.settle();
         EncodedCheckpoint taken = state.takeForLog();
         long position;
         try {
-            if (log != null) {
+            if (savesReferred) {
                 durable.saveReferred();
             }
             position = LoggedCheckpoints.append(durable, taken, false);

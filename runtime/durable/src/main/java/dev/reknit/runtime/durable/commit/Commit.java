@@ -127,7 +127,9 @@ final class Commit implements RecordWriter {
             position = store.store().append(RecordType.COMMIT, this, Durability.ASYNC);
             for (int i = 0; i < members.size(); i++) {
                 Member each = members.get(i);
-                each.durable.log().committed(position, each.spilledAt, label.length > 0);
+                each.durable
+                        .log()
+                        .committed(position, each.spilledAt, each.changes().base(), label.length > 0, members.size());
             }
             return position;
         } finally {

@@ -117,6 +117,11 @@ public final class RedoJournal implements EffectLogging, CallJournal {
         boolean unused = write(0, Commit.NONE, Commit.NONE, false);
     }
 
+    @Override
+    public void save() {
+        boolean unused = write(0, Commit.NONE, Commit.NONE, true);
+    }
+
     /** Returns whether the log has to have all that the next checkpoint file has, so that it can replace that file. */
     public boolean backsFiles() {
         return durable.log().number() != 0

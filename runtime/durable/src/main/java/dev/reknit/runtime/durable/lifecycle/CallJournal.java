@@ -15,6 +15,9 @@ public interface CallJournal {
     /** Logs the changes that were made outside of journaled calls. The caller saves the referred objects. */
     void flush();
 
+    /** As {@link #flush}, after saving the referred objects. */
+    void save();
+
     /** Returns how many journaled calls have returned since the object was constructed. */
     long count();
 }

@@ -61,7 +61,8 @@ public final class Claims {
             deletion.join();
             return claim(durable);
         }
-        return holder;
+        // A deletion may have ended meanwhile.
+        return holder == null ? null : take(durable);
     }
 
     /** Null if the object has its identity now; else who keeps it from that, perhaps one that is being deleted. */
@@ -137,8 +138,10 @@ public final class Claims {
     List<DurableObject> keep(Collection<Identity> identities) {
         CompletableFuture<@Nullable Void> free = new CompletableFuture<>();
         List<DurableObject> alive = new ArrayList<>();
+        for (var other = reserve(identities, free); other != null; other = reserve(identities, free)) {
+            other.join();
+        }
         for (Identity each : identities) {
-            deleted.put(each, free);
             WeakReference<DurableObject> reference = durables.compute(each, (identity, there) -> there);
             DurableObject durable = reference == null ? null : reference.get();
             if (durable != null) {
@@ -148,8 +151,21 @@ public final class Claims {
         return alive;
     }
 
+    /** Reserves all identities; or none, and returns the deletion that has one of them. */
+    private synchronized @Nullable CompletableFuture<@Nullable Void> reserve(
+            Collection<Identity> identities, CompletableFuture<@Nullable Void> free) {
+        for (Identity each : identities) {
+            CompletableFuture<@Nullable Void> other = deleted.get(each);
+            if (other != null) {
+                return other;
+            }
+        }
+        identities.forEach(each -> deleted.put(each, free));
+        return null;
+    }
+
     /** Lets identities be claimed again, by objects that have nothing of those before. An object that could not be closed keeps its own. */
-    void free(Collection<Identity> identities) {
+    synchronized void free(Collection<Identity> identities) {
         Set<CompletableFuture<@Nullable Void>> free = new HashSet<>();
         for (Identity each : identities) {
             if (deleted.containsKey(each)) {

@@ -2,7 +2,7 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
-import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.RecordType;
@@ -40,7 +40,7 @@ final class Deletion implements RecordEraser {
     /** Writes down that objects are given up; nothing is left of their states then. */
     void begin(Collection<Identity> all) {
         Map<Identity, Set<Long>> known = new HashMap<>();
-        all.forEach(each -> known.put(each, numbers(each)));
+        all.forEach(each -> known.put(each, numbers(store, each)));
         store.store().read(store.store().first(), (position, type, data) -> {
             if (type == RecordType.DECLARATION) {
                 Declaration declaration = Declaration.read(data);
@@ -48,16 +48,22 @@ final class Deletion implements RecordEraser {
                 if (own != null) {
                     own.add(declaration.objectAt(position));
                 }
+            } else if (type == RecordType.OBJECTS) {
+                CheckpointDirectory.forEachRemoved(
+                        data,
+                        (identity, had) ->
+                                known.getOrDefault(identity, new HashSet<>()).addAll(had));
             }
         });
         Map<Identity, Long> positions = new HashMap<>();
-        known.forEach(
-                (identity, own) -> positions.put(identity, store.directory().giveUp(store.store(), identity, own)));
+        known.forEach((identity, own) ->
+                positions.put(identity, store.directory().giveUp(store.store(), Map.of(identity, own), true)));
         store.store().awaitDurable(Collections.max(positions.values()));
         positions.forEach((identity, position) -> goOn(identity, known.getOrDefault(identity, Set.of()), position));
     }
 
-    private Set<Long> numbers(Identity identity) {
+    /** Returns the numbers that the indexes have for an object. */
+    static Set<Long> numbers(DurableStore store, Identity identity) {
         Set<Long> found = new HashSet<>();
         store.checkpointIndex()
                 .of(identity)
@@ -68,6 +74,8 @@ final class Deletion implements RecordEraser {
         for (CheckpointDirectory.Deleted each : store.directory().unfinished()) {
             found.addAll(each.identity().equals(identity) ? each.numbers() : List.of());
         }
+        PackedObject packed = store.contents().packed(identity);
+        found.add(packed == null ? 0 : packed.number());
         found.remove(0L);
         return found;
     }
@@ -80,9 +88,8 @@ final class Deletion implements RecordEraser {
     void goOn(Identity identity, Collection<Long> own, long position) {
         identities.put(identity, position);
         own.forEach(each -> numbers.put(each, position));
-        for (StoredCheckpoint each : store.checkpointIndex().takeBefore(identity, position)) {
-            store.store().deleteSnapshot(each.snapshot());
-        }
+        store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
+        store.resolver().forget(identity);
     }
 
     /**
@@ -91,8 +98,11 @@ final class Deletion implements RecordEraser {
      * @throws dev.reknit.runtime.store.StoreException if that fails; the next opening goes on with it
      */
     void end() {
+        store.contents().deleteObsolete();
         if (!identities.isEmpty()) {
+            store.compactor().erase(identities.keySet());
             store.store().erase(this);
+            identities.forEach((identity, position) -> store.index().removed().remove(identity.inLog(), position));
             store.directory().finished(identities.keySet());
         }
     }
@@ -105,7 +115,10 @@ final class Deletion implements RecordEraser {
         if (type == RecordType.COMMIT) {
             return CommitRecord.erase(data, object -> position < numbers.getOrDefault(object, 0L));
         }
-        if (type == RecordType.RUN || type == RecordType.UNIT || type == RecordType.LIFETIMES) {
+        if (type == RecordType.RUN
+                || type == RecordType.PACKS
+                || type == RecordType.UNIT
+                || type == RecordType.LIFETIMES) {
             return null; // Nothing of an object is in them but its number.
         }
         long number = data.getLong(data.position());

@@ -249,6 +249,13 @@ public record DurableClass(
         return value == null ? null : new Identity(name, text(value));
     }
 
+    /** Returns the identity for a key, followed by those under the former names. */
+    List<Identity> identities(@Nullable String text) {
+        return Stream.concat(Stream.of(name), formerNames.stream())
+                .map(each -> new Identity(each, text))
+                .toList();
+    }
+
     /** A key as the store has it. */
     public String text(Object value) {
         return checked(value instanceof Enum<?> constant ? constant.name() : value.toString());

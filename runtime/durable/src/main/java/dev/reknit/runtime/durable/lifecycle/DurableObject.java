@@ -10,6 +10,7 @@ import dev.reknit.runtime.durable.changes.WrittenObjects;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
 import dev.reknit.runtime.durable.checkpoint.Hold;
+import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.Triggers;
 import dev.reknit.runtime.durable.commands.CommandJournal;
@@ -215,11 +216,11 @@ public final class DurableObject implements JournalOwner {
             if (state != State.WAITING) {
                 return;
             }
-            boolean comesBack = store.hasAnythingOf(this);
+
             Recovery recovery = new Recovery(this, self);
             UndoLog.apart(() -> {
                 recovery.run();
-                if (comesBack) {
+                if (recovery.foundAny()) {
                     Settling.recovered(self);
                 }
             });
@@ -243,7 +244,7 @@ public final class DurableObject implements JournalOwner {
                 type.outboxes().keySet().forEach(each -> type.outbox(self, each).open(this, self, each));
             }
             if (replicas != null) {
-                replicas.recovered(comesBack);
+                replicas.recovered(recovery.foundAny());
             }
         } catch (Throwable failure) {
             moveTo(State.FAILED);
@@ -554,7 +555,9 @@ public final class DurableObject implements JournalOwner {
         fence(why);
         InDoubtUnit.checkReleasable(this);
         try {
-            if (state == State.READY
+            if (LogCheckpoint.tryNow(this)) {
+                store.store().awaitDurable(journal.last());
+            } else if (state == State.READY
                     && (hold.isHolding()
                             || unsaved.mayHaveChanged()
                             || isFarBehind()

@@ -3,7 +3,6 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.Durability;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.BackupSchedule;
-import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.ReflectedWrites;
@@ -15,13 +14,14 @@ import dev.reknit.runtime.durable.checkpoint.Hold;
 import dev.reknit.runtime.durable.checkpoint.MissingCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.commit.SharedUnits;
+import dev.reknit.runtime.durable.compaction.Compactor;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.metrics.StoreMeters;
-import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
@@ -48,20 +48,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableStore implements Viewed {
     private static final int LAST_ROUNDS = 3;
+
+    /** Pruning visits every indexed object, so it is spread over checkpoints at this rate. */
+    private static final int OBJECTS_PER_CHECKPOINT = 64;
+
     private static final long BEAN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final String name;
     private final Store store;
     private final Environment environment;
-    private final LogIndex index = new LogIndex();
-    private final CheckpointIndex checkpointIndex = new CheckpointIndex();
-    private final CheckpointDirectory directory = new CheckpointDirectory(index);
-    private final FormerNameResolver resolver = new FormerNameResolver(checkpointIndex, index, directory);
+    private final StoreIndex contents;
+    private final LogIndex index;
+    private final CheckpointIndex checkpointIndex;
+    private final CheckpointDirectory directory;
+    private final FormerNameResolver resolver;
+    private final Compactor compactor = new Compactor(this);
     private final SharedUnits units;
     private final FailureHistory failureHistory;
     private final LoggedLifetimes lifetimes;
     private final StoreMeters meters;
-    private final Claims claims = new Claims(resolver);
+    private final Claims claims;
     private final UnclaimedNames unclaimed = new UnclaimedNames(this);
 
     /** What refers to changed objects, and is referred to here. */
@@ -79,6 +85,8 @@ public final class DurableStore implements Viewed {
     /** How long it took to look who is in it. */
     private long tookNanos;
 
+    private int unprunedCheckpoints;
+
     private volatile @Nullable BackupSchedule backups;
     /** A store that is opened while the JVM exits has no hook that would save its objects later. */
     private volatile boolean ending = ExitHook.isExiting();
@@ -92,6 +100,12 @@ public final class DurableStore implements Viewed {
         this.name = name;
         this.store = store;
         this.environment = environment;
+        this.contents = new StoreIndex(store);
+        this.index = contents.log();
+        this.checkpointIndex = contents.files();
+        this.directory = contents.directory();
+        this.resolver = contents.resolver();
+        this.claims = new Claims(resolver);
         this.units = new SharedUnits(name, store, index);
         this.failureHistory = new FailureHistory(environment.clock());
         this.lifetimes = new LoggedLifetimes(store, environment);
@@ -164,35 +178,36 @@ public final class DurableStore implements Viewed {
 
     private void look() {
         long start = environment.clock().nanoTime();
-        Set<Long> damaged = new HashSet<>();
-        for (Snapshot each : store.snapshots()) {
-            if (!look(each)) {
-                damaged.add(each.number());
-            }
-        }
-        store.read(store.first(), (position, type, data) -> {
+        contents.build(file -> failureHistory.take(file.header(), file.position()), (position, type, data) -> {
             failureHistory.read(position, type, data.duplicate());
-            index.read(position, type, data.duplicate());
-            lifetimes.read(position, type, data.duplicate());
-            directory.read(position, type, data);
+            lifetimes.read(position, type, data);
         });
-        Deletion deletion = new Deletion(this);
-        directory.unfinished().forEach(each -> deletion.goOn(each.identity(), each.numbers(), each.position()));
-        MissingCheckpoint.in(directory, checkpointIndex, damaged).forEach(this::tell);
+        List<Flaw> missingPacks = contents.finder().missing();
+        if (!missingPacks.isEmpty()) {
+            throw new StoreCorruptException(store.toString(), missingPacks.get(0));
+        }
+        contents.damaged()
+                .forEach((number, why) -> environment.publish(new CheckpointEvent.Damaged(name, number, number, why)));
+        contents.missingCheckpoints().forEach(this::tell);
         if (!store.isStandby()) {
             directory.complete(store, checkpointIndex);
             if (shared == null) { // Loading and releasing an object write nothing.
                 failureHistory.begin(store);
             }
-            finish(deletion);
+            
+            
+            if (contents.finder().isAny()) {
+                long unused = contents.leases().current().announce(store);
+            }
+            finish();
         }
         tookNanos = environment.clock().nanoTime() - start;
     }
 
     /** One that was begun in a run before. If it fails, the objects are gone all the same, and the next opening tries again. */
-    private void finish(Deletion deletion) {
+    private void finish() {
         try {
-            deletion.end();
+            finishDeletions();
         } catch (StoreException failure) {
             environment.publish(StoreCode.STORE_PURGE_FAILED.at(store, name, failure));
         }
@@ -237,18 +252,11 @@ public final class DurableStore implements Viewed {
         environment.publish(new CheckpointEvent.Damaged(name, missing.newest(), missing.number(), why));
     }
 
-    private boolean look(Snapshot snapshot) {
-        try {
-            store.readHead(snapshot, (number, type, data) -> {
-                CheckpointHeader header = CheckpointHeader.read(data);
-                checkpointIndex.add(new StoredCheckpoint(snapshot, header));
-                failureHistory.take(header, snapshot.position());
-            });
-            return true;
-        } catch (StoreCorruptException damaged) {
-            environment.publish(new CheckpointEvent.Damaged(name, snapshot.number(), snapshot.number(), damaged));
-            return false;
-        }
+    /** Deletes obsolete files, and completes the erasures that were interrupted. */
+    public void finishDeletions() {
+        Deletion deletion = new Deletion(this);
+        directory.unfinished().forEach(each -> deletion.goOn(each.identity(), each.numbers(), each.position()));
+        deletion.end();
     }
 
     /** An object has the state that it goes on from. What is written of it later comes behind the word of it. */
@@ -265,9 +273,7 @@ public final class DurableStore implements Viewed {
     /** Whether there is any saved state of an object. */
     public boolean hasAnythingOf(DurableObject durable) {
         Identity identity = durable.identity();
-        return !checkpointIndex.of(identity).isEmpty()
-                || index.numberOf(identity.name(), identity.key()) != 0
-                || resolver.entry(identity) != null;
+        return contents.has(identity) || !resolver.aliases(identity).isEmpty();
     }
 
     /** Has something done by the thread that writes checkpoints. */
@@ -275,13 +281,14 @@ public final class DurableStore implements Viewed {
         return writer.submit(task);
     }
 
-    CheckpointWriter writer() {
+    public CheckpointWriter writer() {
         return writer;
     }
 
     /** Takes up a checkpoint that was written. */
     public void written(StoredCheckpoint generation) {
         checkpointIndex.add(generation);
+        compactor.indexGrew();
     }
 
     /**
@@ -311,14 +318,38 @@ public final class DurableStore implements Viewed {
         if (oldest != null) {
             durable.log().forgetBefore(oldest.position());
         }
+        // Once a store has packs, they replace all of its pruned log.
+        if (!contents.leases().current().all().isEmpty()
+                || ++unprunedCheckpoints * OBJECTS_PER_CHECKPOINT < index.size() + checkpointIndex.objects()) {
+            return;
+        }
+        unprunedCheckpoints = 0;
+        contents.deleteObsolete();
         long needed = checkpointIndex.neededFrom(index, settled());
+        compactor.neededFrom(needed);
         units.carry(needed, Durables.of(environment)::known);
         lifetimes.carry(needed);
         store.prune(directory.carriedBefore(store, needed));
     }
 
+    /** Prunes the log that packs have replaced, after appending again the records that belong to no object. */
+    public void prunePacked(long before) {
+        contents.deleteObsolete();
+        units.carry(before, Durables.of(environment)::known);
+        lifetimes.carry(before);
+        directory.carryPast(store, before);
+        failureHistory.carry(store);
+        store.prune(before);
+    }
+
+    /** Returns whether an object with an identity, or one that continues from it, is in memory. */
+    public boolean isLive(Identity identity) {
+        Identity successor = resolver.successor(identity);
+        return claims.alive(identity) != null || (successor != null && claims.alive(successor) != null);
+    }
+
     /** The end of what the index has all of. What is safe is asked first: whoever appended that has said before that it would. */
-    private long settled() {
+    public long settled() {
         long end = store.durable() + 1;
         for (DurableObject each : claims.all()) {
             long from = each.log().unsettledFrom();
@@ -337,6 +368,7 @@ public final class DurableStore implements Viewed {
     /** The program ends: writes checkpoints of what was changed. Objects stay as they are, for calls may go on until the process is gone. */
     synchronized void end() {
         if (!closed) {
+            compactor.stop();
             ending = true;
             saveChanged();
             try {
@@ -358,6 +390,7 @@ public final class DurableStore implements Viewed {
 
     /** Writes checkpoints of what was changed, and lets go of the store, which is about to be closed. */
     public synchronized void close() {
+        compactor.stop();
         closed = true;
         environment.states().removeNamed(name, DurableStore.class, this);
         saveChanged();
@@ -454,12 +487,17 @@ public final class DurableStore implements Viewed {
         return claims.all();
     }
 
-    /** All objects that have a saved state. */
+    /** Returns all objects that have a saved state. */
     public Set<Identity> identities() {
-        Set<Identity> found = new HashSet<>(checkpointIndex.owners());
-        found.addAll(directory.all().keySet());
-        index.names((name, key) -> found.add(new Identity(name, key)));
-        return found;
+        return new HashSet<>(contents.after(new Identity("", null), Integer.MAX_VALUE, any -> true));
+    }
+
+    public StoreIndex contents() {
+        return contents;
+    }
+
+    public Compactor compactor() {
+        return compactor;
     }
 
     public Claims claims() {

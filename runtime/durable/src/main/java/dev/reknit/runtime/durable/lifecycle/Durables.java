@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import java.util.Objects;
 import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
@@ -187,6 +188,7 @@ public final class Durables {
             boolean made,
             @Nullable ReplicaSet replicas,
             DurableStore store) {
+        store.compactor().throttle();
         DurableObject durable = new DurableObject(self, type, identity, store, made);
         durable.lock().lock(); // First, so that a thread which finds the claim can wait for the recovery.
         try {
@@ -318,27 +320,26 @@ public final class Durables {
         try {
             opened.units().settle(other -> store(other, loader));
             opened.scheduleBackups(loader);
+            opened.compactor().start(allStores().settings(name, loader));
         } catch (Throwable failure) {
             stores.remove(name);
             throw failure;
         }
     }
 
-    /** The keys of the objects of a class that its store has something of. */
-    public SortedSet<String> keys(DurableClass type) {
-        if (shared(type) != null) {
-            return new TreeSet<>(keys(type, null, Integer.MAX_VALUE));
-        }
-        Set<String> names = new HashSet<>(type.formerNames());
-        names.add(type.name());
-        SortedSet<String> keys = new TreeSet<>();
-        for (Identity each : identities(type)) {
-            if (each.key() != null && names.contains(each.name())) {
-                keys.add(each.key());
-            }
-        }
-        return keys;
-    }
+/** Returns the keys of all saved objects of a class. */
+public SortedSet<String> keys(DurableClass type) {
+ReplicatedStore replicated = replicated(type);
+if (replicated == null) {
+return new TreeSet<>(keys(type, null, Integer.MAX_VALUE));
+}
+SortedSet<String> keys = new TreeSet<>();
+for (var each : replicated.objects()) {
+if (each.key() != null && (each.name().equals(type.name()) || type.formerNames().contains(each.name()))) {
+keys.add(each.key());
+}}
+return keys;
+}
 
     /** Returns the first keys after one, or from the beginning for null. */
     public List<String> keys(DurableClass type, @Nullable String after, int limit) {
@@ -350,10 +351,10 @@ public final class Durables {
         if (all != null) {
             return all.keys(type, after, limit);
         }
-        return keys(type).stream()
-                .filter(each -> after == null || each.compareTo(after) > 0)
-                .limit(limit)
-                .toList();
+        StoreIndex index = ownStore(type).contents();
+return type.identities(after).stream()
+.flatMap(from -> index.after(from, limit, each -> each.name().equals(from.name())).stream())
+.map(each -> Objects.requireNonNull(each.key())).sorted().distinct().limit(limit).toList();
     }
 
     /** Returns whether the store has a state of an object. */
@@ -366,7 +367,7 @@ public final class Durables {
         if (all != null) {
             return all.exists(type, identity);
         }
-        return keys(type).contains(identity.key());
+        return type.identities(identity.key()).stream().anyMatch(ownStore(type).contents()::has);
     }
 
     /** Removes an object; returns whether there was one. */
@@ -375,10 +376,18 @@ public final class Durables {
         if (replicated != null) {
             return replicated.remove(List.of(SharedObjects.member(identity)), false);
         }
-        boolean existed = (shared(type) == null && find(type.store(), identity) != null) || exists(type, identity);
+        if (shared(type) == null) {
+return new Removal(ownStore(type), type.identities(identity.key())).run();
+}
+boolean existed = exists(type, identity);
         delete(type, Collections.singletonList(identity.key()));
         return existed;
     }
+
+/** Returns the store of a class that is neither shared nor replicated. */
+DurableStore ownStore(DurableClass type) {
+return store(type.store(), type.type().getClassLoader());
+}
 
     /** Returns null unless objects of a class were requested by key. */
     public @Nullable KeyedObjects keyedIfUsed(Class<?> type) {
@@ -392,15 +401,7 @@ public final class Durables {
         return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache, replicated));
     }
 
-    private Set<Identity> identities(DurableClass type) {
-        ReplicatedStore replicated = replicated(type);
-        if (replicated != null) {
-            Set<Identity> all = new HashSet<>();
-            replicated.objects().forEach(each -> all.add(new Identity(each.name(), each.key())));
-            return all;
-        }
-        return store(type.store(), type.type().getClassLoader()).identities();
-    }
+
 
     /**
      * Deletes objects of a class for good.

@@ -68,6 +68,11 @@ public final class FailureHistory implements RecordReader {
         append(store, true, Durability.SYNC);
     }
 
+    /** Repeats that this run continues, because the log is about to be pruned. */
+    void carry(Store store) {
+        append(store, true, Durability.SYNC);
+    }
+
     /** This run ends in good order. */
     void end(Store store, Durability durability) {
         append(store, false, durability);

@@ -5,12 +5,15 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.LoggedObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * once, and the {@link CheckpointDirectory} says it before anything is written under the new name. That tells a continuation from two states that have
  * nothing to do with each other, as when the program had run before {@link dev.reknit.FormerNames} was there. Safe for use by several threads.
  */
-final class FormerNameResolver {
+public final class FormerNameResolver {
+    private final StoreIndex store;
     private final CheckpointIndex checkpointIndex;
     private final LogIndex index;
     private final CheckpointDirectory directory;
@@ -27,10 +31,14 @@ final class FormerNameResolver {
     /** What objects of this process go on from. */
     private final Map<Identity, List<String>> past = new HashMap<>();
 
-    FormerNameResolver(CheckpointIndex checkpointIndex, LogIndex index, CheckpointDirectory directory) {
-        this.checkpointIndex = checkpointIndex;
-        this.index = index;
-        this.directory = directory;
+    /** The inverse of {@link #past}. */
+    private final Map<Identity, Identity> successors = new HashMap<>();
+
+    FormerNameResolver(StoreIndex store) {
+        this.store = store;
+        this.checkpointIndex = store.files();
+        this.index = store.log();
+        this.directory = store.directory();
     }
 
     /**
@@ -46,12 +54,15 @@ final class FormerNameResolver {
         }
         List<Identity> found = new ArrayList<>();
         for (String each : names(own, formerNames)) {
-            if (isThere(own.named(each))) {
+            if (store.has(own.named(each))) {
                 found.add(own.named(each));
             }
         }
         List<String> begun = found.isEmpty() ? List.of() : join(own, head(own, found), found);
-        past.put(own, begun);
+        if (!begun.isEmpty()) {
+            past.put(own, begun);
+            begun.forEach(each -> successors.put(own.named(each), own));
+        }
         return begun;
     }
 
@@ -60,12 +71,6 @@ final class FormerNameResolver {
         names.add(own.name());
         names.addAll(formerNames);
         return names;
-    }
-
-    private boolean isThere(Identity identity) {
-        return !checkpointIndex.of(identity).isEmpty()
-                || index.numberOf(identity.name(), identity.key()) != 0
-                || directory.find(identity) != null;
     }
 
     private Identity head(Identity own, List<Identity> found) {
@@ -101,7 +106,8 @@ final class FormerNameResolver {
         long number = newestFirst.isEmpty() ? 0 : newestFirst.get(0).header().number();
         CheckpointDirectory.Entry entry = directory.find(identity);
         long logged = number != 0 ? number : index.numberOf(identity.name(), identity.key());
-        return logged != 0 || entry == null ? logged : entry.number();
+        PackedObject packed = logged == 0 ? store.packed(identity) : null;
+        return packed != null ? packed.number() : logged != 0 || entry == null ? logged : entry.number();
     }
 
     private List<String> join(Identity own, Identity head, List<Identity> found) {
@@ -131,14 +137,41 @@ final class FormerNameResolver {
         return entry;
     }
 
-    /** The object that goes on from one; null if there is none. */
-    synchronized @Nullable Identity successor(Identity former) {
-        for (Map.Entry<Identity, List<String>> each : past.entrySet()) {
-            boolean goesOn = each.getValue().contains(former.name());
-            if (goesOn && each.getKey().named(former.name()).equals(former)) {
-                return each.getKey();
-            }
+    /** Returns the object that continues from one; null if there is none. */
+    public synchronized @Nullable Identity successor(Identity former) {
+        return successors.get(former);
+    }
+
+    /** Returns the other identities under which the store may have parts of an object. */
+    public synchronized List<Identity> aliases(Identity own) {
+        CheckpointDirectory.Entry entry = directory.find(own);
+        List<Identity> aliases = new ArrayList<>(0);
+        List<String> names = past.get(own);
+        if (names != null) {
+            names.forEach(each -> aliases.add(own.named(each)));
+        } else if (entry != null) {
+            entry.formerNames().stream()
+                    .map(own::named)
+                    .filter(each -> goesOn(own, each))
+                    .forEach(aliases::add);
         }
-        return null;
+        Identity successor = successors.get(own);
+        if (successor != null && directory.find(successor) == null) {
+            aliases.add(successor); // Only this process knows of the new name so far.
+        }
+        return aliases;
+    }
+
+    /** Returns the records that the log declares under an identity; null if there are none. */
+    synchronized @Nullable LoggedObject logged(Identity own) {
+        Identity successor = successors.get(own);
+        Identity now = successor != null && directory.find(successor) == null ? successor : own;
+        return index.find(index.numberOf(now.name(), now.key()));
+    }
+
+    /** Forgets the former names of an object, because nothing is left under them. */
+    public synchronized void forget(Identity own) {
+        Objects.requireNonNullElse(past.remove(own), List.<String>of())
+                .forEach(each -> successors.remove(own.named(each)));
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the stack flat where the recovery of one object constructs another that it refers to, and so on along a chain: beyond some depth, an object gets its
  * state only when the constructors around it have returned. One for each thread that is at it.
  */
-final class NestedRecoveries {
+public final class NestedRecoveries {
     private static final int DEEPEST = 32;
     private static final ThreadLocal<@Nullable NestedRecoveries> THREADS = new ThreadLocal<>();
 
@@ -17,6 +17,11 @@ final class NestedRecoveries {
     private int depth = 1;
 
     private NestedRecoveries() {}
+
+    /** Returns whether this thread is constructing an object for the recovery of another. */
+    public static boolean isActive() {
+        return THREADS.get() != null;
+    }
 
     /** Constructs an object that another refers to. */
     static Object within(Supplier<Object> construction) {

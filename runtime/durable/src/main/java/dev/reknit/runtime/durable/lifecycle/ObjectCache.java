@@ -5,9 +5,15 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.replica.ReplicatedObject;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
+import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreSettings;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObjectCache {
     private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
+    private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Estimates of the heap for the bookkeeping of an object, and for each byte of its encoded state. */
     private static final int OBJECT_BYTES = 8 << 10;
@@ -64,8 +71,11 @@ final class ObjectCache {
                 .expireAfterAccess(settings.duration("cacheIdle", DEFAULT_IDLE))
                 .ticker(environment.clock()::nanoTime)
                 .executor(Runnable::run)
-                .evictionListener(this::evicted)
+                .removalListener(this::evicted)
                 .build();
+        if (environment == Environment.system()) {
+            expireLater(new WeakReference<>(entries), environment);
+        }
     }
 
     void add(Entry entry) {
@@ -94,8 +104,26 @@ final class ObjectCache {
     }
 
     private void evicted(@Nullable Entry entry, @Nullable Entry same, RemovalCause cause) {
-        if (entry != null) {
-            entry.map.remove(entry.key, entry);
+        if (entry == null || !cause.wasEvicted()) {
+            return;
         }
+        entry.map.remove(entry.key, entry);
+        DurableObject durable = entry.durable;
+        // Compares the state for the last time, and saves what only the object has.
+        if (durable != null && durable.saves() && !LogCheckpoint.tryNow(durable)) {
+            var unused = durable.request(CheckpointReason.RELEASED, false);
+        }
+        Reference.reachabilityFence(entry);
+    }
+
+    /** The cache expires entries only while it is used. A test's environment gets no timer, which it would find pending. */
+    private static void expireLater(WeakReference<Cache<Entry, Entry>> reference, Environment environment) {
+        var unused = environment.scheduler().schedule(EXPIRY_NANOS, () -> {
+            Cache<Entry, Entry> cache = reference.get();
+            if (cache != null) {
+                IoThread.executor().execute(cache::cleanUp);
+                expireLater(reference, environment);
+            }
+        });
     }
 }

@@ -1,12 +1,17 @@
 package dev.reknit.runtime.durable.lifecycle;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.event.CheckpointEvent;
@@ -19,6 +24,7 @@ import dev.reknit.runtime.journal.ReplayListener;
 import dev.reknit.runtime.journal.ReplayResult;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +70,11 @@ public final class Recovery implements ReplayListener {
     /** The file that the object has got its state from; null if none. */
     private @Nullable StoredCheckpoint loaded;
 
+    /** Has the records of the state that is being loaded. */
+    private @Nullable GraphDecoding decoding;
+
+    private boolean foundAny;
+
     public Recovery(DurableObject durable, Object self) {
         this.durable = durable;
         this.self = self;
@@ -95,9 +106,10 @@ public final class Recovery implements ReplayListener {
 
     /** A replay creates objects without decoding them, so their classes are checked afterwards. */
     private ReplayResult loadAndReplay() {
-        try {
-            load();
-            ReplayResult result = replay();
+        try (PackLeases.Lease lease = store.contents().leases().acquire()) {
+            ObjectSource source = source(lease);
+            loaded = checkpoint(source);
+            ReplayResult result = replay(source);
             if (result.entries() > 0) {
                 durable.types().checkWoven(self, null);
             }
@@ -110,17 +122,40 @@ public final class Recovery implements ReplayListener {
 
     /** The first half: gives the object the newest checkpoint. */
     public void load() {
-        loaded = checkpoint();
+        try (PackLeases.Lease lease = store.contents().leases().acquire()) {
+            loaded = checkpoint(source(lease));
+        }
+    }
+
+    private ObjectSource source(PackLeases.Lease lease) {
+        return store.contents().source(durable.identity(), lease.packs());
     }
 
     /** The second half: runs the calls that the object has not had. May be repeated if the journal was cut since. */
     public ReplayResult replay() {
+        try (PackLeases.Lease lease = store.contents().leases().acquire()) {
+            ObjectSource source = source(lease);
+            if (isCompactedAway(source)) {
+                throw new StoreException(
+                        "The calls on " + durable + " were compacted while they were read. Try again.", null);
+            }
+            return replay(source);
+        }
+    }
+
+    private boolean isCompactedAway(ObjectSource source) {
+        PackedObject packed = source.packed();
+        return packed != null && packed.floor() > position;
+    }
+
+    private ReplayResult replay(ObjectSource source) {
         lastTold = environment.clock().nanoTime();
-        LoggedObject logged = logged(loaded);
-        entries = logged == null ? 0 : logged.entries();
-        long known = loaded == null ? 0 : loaded.header().number();
-        ReplayResult result = durable.journal()
-                .resume(self, logged == null ? known : logged.number(), position, hash, durable.types(), objects, this);
+        LoggedObject logged = source.logged();
+        PackedObject packed = source.packed();
+        entries = (logged == null ? 0 : logged.entries())
+                + (packed == null ? 0 : packed.records().size());
+        ReplayResult result =
+                durable.journal().resume(self, source, source.number(), position, hash, durable.types(), objects, this);
         position = Math.max(position, durable.log().last());
         hash = durable.journal().hash();
         return result;
@@ -128,35 +163,28 @@ public final class Recovery implements ReplayListener {
 
     /** Whether the store has nothing but calls beyond what the object has got. */
     public boolean lacksOnlyCalls() {
-        List<StoredCheckpoint> newestFirst = store.checkpointIndex().of(durable.identity());
-        LoggedObject logged = logged(loaded);
-        return Objects.equals(loaded, newestFirst.isEmpty() ? null : newestFirst.get(0))
-                && (logged == null || (logged.lastCheckpoint() <= position && logged.isTrueAt(position)));
-    }
-
-    /** What the log has of the object. Earlier versions gave it another number there if all that was of it had been cut off when it was recovered. */
-    private @Nullable LoggedObject logged(@Nullable StoredCheckpoint from) {
-        LoggedObject same =
-                from == null ? null : store.index().find(from.header().number());
-        return same != null
-                ? same
-                : store.index()
-                        .find(store.index()
-                                .numberOf(
-                                        durable.identity().name(),
-                                        durable.identity().key()));
+        try (PackLeases.Lease lease = store.contents().leases().acquire()) {
+            ObjectSource source = source(lease);
+            LoggedObject logged = source.logged();
+            return Objects.equals(
+                            loaded,
+                            source.files().isEmpty() ? null : source.files().get(0))
+                    && !isCompactedAway(source)
+                    && (logged == null || (logged.lastCheckpoint() <= position && logged.isTrueAt(position)));
+        }
     }
 
     /** The checkpoint that the object has got the state of; null if there is none. */
-    private @Nullable StoredCheckpoint checkpoint() {
-        List<StoredCheckpoint> newestFirst = store.checkpointIndex().of(durable.identity());
-        LoggedObject logged = newestFirst.isEmpty() ? logged(null) : logged(newestFirst.get(0));
+    private @Nullable StoredCheckpoint checkpoint(ObjectSource source) {
+        List<StoredCheckpoint> newestFirst = source.files();
+        PackedObject packed = source.packed();
+        foundAny = !newestFirst.isEmpty() || packed != null || source.logged() != null;
         for (StoredCheckpoint each : newestFirst) {
-            if ((logged == null || logged.isTrueAt(each.position())) && fill(each)) {
+            if (source.continues(each) && fill(source, each)) {
                 return each;
             }
         }
-        if (!hasAll(logged, newestFirst)) {
+        if (packed != null ? !packed.isSelfContained() : !hasAll(source.logged(), newestFirst)) {
             throw new StateRecoveryException(
                     durable + " in store " + store + " cannot be recovered: it has no readable checkpoint ("
                             + newestFirst.size()
@@ -165,16 +193,49 @@ public final class Recovery implements ReplayListener {
                             + " with \"reknit repair\"",
                     null);
         }
-        if (logged != null) {
-            LoggedCheckpoints newer =
-                    new LoggedCheckpoints(logged, durable.types(), new GraphDecoding(durable.types()), 0);
-            newer.read(store.index(), store.store());
-            checkNoGap(newer);
+        clusterCalls.clear();
+PackedObject.Image image = packed == null ? null : packed.image();
+        if (packed != null && image != null) {
+            restart();
+            image.forEach(this::decode);
+            durable.unsaved().volume().stateBytes(image.bytes());
+            fill(readLog(source, packed.floor()), null, image.root(), image.hash());
+        } else if (source.logged() != null) {
+            LoggedCheckpoints newer = readLog(source, 0);
             if (newer.isAny()) {
-                fill(newer, null);
+                fill(newer, null, 0, 0);
             }
         }
         return null;
+    }
+
+    private void restart() {
+        decoding = new GraphDecoding(durable.types());
+    }
+
+    private void decode(int type, byte[] record) {
+        Objects.requireNonNull(decoding).record(type, record);
+    }
+
+private void decodeFromFile(int type, byte[] record) {
+    if (type == ReplicaCheckpoints.CALL) {
+        long millis = ByteBuffer.wrap(record).getLong();
+        clusterCalls.add(new ReplicatedStore.TimedCall(0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));
+    } else {
+        decode(type, record);
+    }
+}
+
+    private LoggedCheckpoints readLog(ObjectSource source, long after) {
+        LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), after, this::restart, this::decode);
+        newer.read(source, store.store());
+        checkNoGap(newer);
+        return newer;
+    }
+
+    /** Returns whether the store had anything of the object. */
+    boolean foundAny() {
+        return foundAny;
     }
 
     /** Whether the log has the object from its beginning on; also if there is nothing of it, and never was. */
@@ -186,16 +247,15 @@ public final class Recovery implements ReplayListener {
         return logged.isWhole() && (entry == null || entry.number() == logged.number());
     }
 
-    private boolean fill(StoredCheckpoint generation) {
-        clusterCalls.clear();
-        GraphDecoding decoding = new GraphDecoding(durable.types());
-        List<StoredCheckpoint> chain = store.checkpointIndex().chain(generation);
+    private boolean fill(ObjectSource source, StoredCheckpoint generation) {
+        clusterCalls.clear();restart();
+        List<StoredCheckpoint> chain = source.chain(generation);
         if (chain == null) {
             return false;
         }
         for (StoredCheckpoint each : chain) {
             try {
-                read(each, decoding);
+                source.read(each, this::decodeFromFile);
             } catch (StoreCorruptException damaged) {
                 environment.publish(new CheckpointEvent.Damaged(
                         store.toString(),
@@ -205,12 +265,10 @@ public final class Recovery implements ReplayListener {
                 return false;
             }
         }
-        LoggedCheckpoints newer =
-                new LoggedCheckpoints(logged(generation), durable.types(), decoding, generation.position());
-        newer.read(store.index(), store.store());
-        checkNoGap(newer);
+
         durable.unsaved().volume().stateBytes(chain.get(0).snapshot().bytes());
-        fill(newer, generation);
+        CheckpointHeader header = generation.header();
+        fill(readLog(source, generation.position()), generation, header.root(), header.hash());
         return true;
     }
 
@@ -228,20 +286,19 @@ public final class Recovery implements ReplayListener {
         return replayed;
     }
 
-    private void fill(LoggedCheckpoints newest, @Nullable StoredCheckpoint file) {
-        GraphDecoding decoding = newest.decoding();
-        decoding.fill(
-                self,
-                file == null || newest.isAny() ? newest.root() : file.header().root());
+    private void fill(LoggedCheckpoints newest, @Nullable StoredCheckpoint file, long baseRoot, long baseHash) {
+        GraphDecoding decoding = Objects.requireNonNull(this.decoding);
+        decoding.fill(self, newest.isAny() ? newest.root() : baseRoot);
         objects = decoding::find;
         tellCollapsed(decoding.collapsed());
         tellUnknown(decoding.unknownFields());
         tellFinal(decoding.differingFinalFields());
         position = newest.position();
         isFilled = true;
-        hash = file == null || newest.isAny() ? newest.hash() : file.header().hash();
+        hash = newest.isAny() ? newest.hash() : baseHash;
         redone = newest.calls();
         durable.unsaved().volume().add(newest.calls(), newest.bytes());
+durable.unsaved().volume().image(newest.wholeBytes());
         if (!clusterCalls.isEmpty()) {
             replayClusterCalls(newest);
         } else if (decoding.know(durable.unsaved().table())
@@ -251,7 +308,7 @@ public final class Recovery implements ReplayListener {
                 decoding.resumeEdits(durable.unsaved().table());
             }
             durable.buildOn(file);
-            durable.unsaved().begin(position, newest.isAny());
+            durable.unsaved().begin(position, newest.isAny() || file == null);
         }
     }
 
@@ -295,27 +352,13 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    private void read(StoredCheckpoint generation, GraphDecoding into) {
-        store.store().readSnapshot(generation.snapshot(), (number, type, data) -> {
-            if (number > 1) {
-                long millis = type == ReplicaCheckpoints.CALL ? data.getLong() : 0;
-                byte[] bytes = new byte[data.remaining()];
-                data.get(bytes);
-                if (type == ReplicaCheckpoints.CALL) {
-                    clusterCalls.add(new ReplicatedStore.TimedCall(0, millis, bytes));
-                } else {
-                    into.record(type, bytes);
-                }
-            }
-        });
-    }
-
     private void tell(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
         boolean any = isFilled || result.entries() > 0;
         if (any) {
             durable.store().meters().recovered(nanos);
         }
-        if (any && environment.wants(RecoveryEvent.Done.class)) {
+        // Loading by key is routine, and may happen for every request.
+if (any && !durable.origin().isObtainedByKey() && !Activation.isMovable(durable.identity()) && environment.wants(RecoveryEvent.Done.class)) {
             environment.publish(new RecoveryEvent.Done(
                     durable.toString(),
                     store.toString(),

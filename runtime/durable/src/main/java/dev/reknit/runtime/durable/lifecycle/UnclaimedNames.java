@@ -5,7 +5,6 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.event.StoreCode;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,7 @@ final class UnclaimedNames {
             return;
         }
         claimed.addAll(type.formerNames());
-        Set<String> names = new TreeSet<>();
-        store.identities().forEach(each -> names.add(each.name()));
+        Set<String> names = store.contents().names();
         if (names.contains(identity.name())) {
             return;
         }

@@ -9,6 +9,7 @@ import dev.reknit.runtime.journal.Identities;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournaledMethod;
 import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.RecordSource;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.Region;
 import dev.reknit.runtime.journal.ReplayException;
@@ -91,9 +92,9 @@ public final class Replay implements RecordReader {
      * @throws ReplayException if one cannot be run; the object is as the one before left it
      * @throws StoreException if the log cannot be read
      */
-    public ReplayResult run() {
+    public ReplayResult run(RecordSource records) {
         if (logged.last() > after) {
-            CurrentCall.ofThread().apart(() -> journal.read(logged, logged.firstAfter(after), this));
+            CurrentCall.ofThread().apart(() -> records.read(after, this));
         }
         return new ReplayResult(done, diverged);
     }

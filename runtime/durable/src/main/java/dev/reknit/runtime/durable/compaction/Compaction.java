@@ -1,0 +1,213 @@
+package dev.reknit.runtime.durable.compaction;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.LogVolume;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.ObjectSource;
+import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.pack.Pack;
+import dev.reknit.runtime.durable.pack.PackCursor;
+import dev.reknit.runtime.durable.pack.PackEntry;
+import dev.reknit.runtime.durable.pack.PackWriter;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.SnapshotOutput;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one pack with the objects that have changed since the last one. It merges the newest packs into it while they
+ * are of similar size, so a store has few packs, and rewrites an entry a logarithmic number of times.
+ */
+final class Compaction {
+    /** If more objects have checkpoint files, those of small passive ones move into the pack. */
+    static final int MAX_FILE_OWNERS = 1_000;
+
+    private static final int SIZE_RATIO = 2;
+
+    private final DurableStore store;
+    private final StoreIndex index;
+    private final DirectAccess access;
+    private final Packs before;
+    private final long position;
+    private final NavigableSet<Identity> changed = new TreeSet<>(Identity.ORDER);
+    private final Map<Long, Identity> names = new HashMap<>();
+    private final Map<Identity, CheckpointDirectory.Entry> entries;
+    private final Set<Identity> formerNames = new HashSet<>();
+    private final Set<Identity> toAbsorb = new HashSet<>();
+
+    /** What becomes obsolete once nobody reads the old packs. */
+    private final List<Runnable> cleanup = new ArrayList<>();
+
+    Compaction(DurableStore store, DirectAccess access, long position) {
+        this.store = store;
+        this.index = store.contents();
+        this.access = access;
+        this.before = index.leases().current();
+        this.position = position;
+        this.entries = index.directory().all(); // Also waits for a tombstone that is being entered.
+    }
+
+    /** Returns the new packs, which are durable. */
+    Packs write() {
+        findChanged();
+        int merged = packsToMerge();
+        List<Pack> bases = before.all().subList(merged, before.all().size());
+        Snapshot written = store.store().writeSnapshot(position, output -> {
+            write(before.all().subList(0, merged), bases, output);
+            // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
+            long unused = before.announce(store.store());
+        });
+        List<Pack> all = new ArrayList<>(List.of(new Pack(access, written)));
+        all.addAll(bases);
+        return new Packs(List.copyOf(all), position);
+    }
+
+    List<Runnable> cleanup() {
+        return cleanup;
+    }
+
+    private void findChanged() {
+        for (LoggedObject each : index.log().all()) {
+            LogIndex.Named named = each.named();
+            if (named != null) {
+                Identity identity = Identity.of(named);
+                if (each.lastUpTo(position) > before.position()) {
+                    changed.add(identity);
+                }
+                if (each.number() <= position && !isPassive(identity, each)) {
+                    names.put(each.number(), identity);
+                }
+            }
+        }
+        index.log().removed().keySet().forEach(each -> changed.add(Identity.of(each)));
+        entries.forEach((identity, entry) -> {
+            if (!entry.formerNames().isEmpty()) {
+                findRenamed(identity, entry);
+            }
+        });
+        if (index.files().objects() > MAX_FILE_OWNERS) {
+            index.files().owners().stream().filter(this::mayAbsorb).forEach(toAbsorb::add);
+            changed.addAll(toAbsorb);
+        }
+    }
+
+    /** Moves the entry of a renamed object to its new name. */
+    private void findRenamed(Identity identity, CheckpointDirectory.Entry entry) {
+        List<Identity> aliases = index.resolver().aliases(identity);
+        for (Identity each : aliases) {
+            if (index.packed(each) != null || changed.contains(each)) {
+                formerNames.add(each);
+                changed.add(each);
+                changed.add(identity);
+            }
+        }
+        names.replace(entry.number(), identity);
+        if (entry.checkpoints().isEmpty()
+                && index.source(identity, before).files().isEmpty()) {
+            cleanup.add(() -> {
+                if (index.packed(identity) != null) {
+                    index.directory().packed(identity, entry);
+                    index.resolver().forget(identity);
+                }
+            });
+        }
+    }
+
+    private boolean mayAbsorb(Identity identity) {
+        List<StoredCheckpoint> files = index.files().of(identity);
+        CheckpointDirectory.Entry entry = entries.get(identity);
+        return identity.key() != null
+                && !store.isLive(identity)
+                && !files.isEmpty()
+                && files.get(0).position() > 0
+                && entry != null
+                && entry.newest() == files.get(0).number()
+                && files.stream().allMatch(each -> each.snapshot().bytes() < LogVolume.PACKED_BYTES);
+    }
+
+    /** The order matters: an object that is loaded after the first check has no record up to the position. */
+    private boolean isPassive(Identity identity, @Nullable LoggedObject logged) {
+        return !store.isLive(identity) && (logged == null || logged.last() <= position);
+    }
+
+    private int packsToMerge() {
+        int merged = 0;
+        long count = changed.size();
+        long bytes = 0;
+        for (int i = 0; i < before.all().size(); i++) {
+            Pack each = before.all().get(i);
+            if (each.entries() <= SIZE_RATIO * count
+                    || each.snapshot().bytes() <= SIZE_RATIO * bytes
+                    || each.indexDamage() != null) {
+                merged = i + 1;
+            }
+            count += each.entries();
+            bytes += each.snapshot().bytes();
+        }
+        return merged;
+    }
+
+    private void write(List<Pack> merged, List<Pack> bases, SnapshotOutput output) {
+        PackWriter writer = new PackWriter(
+                output,
+                bases,
+                changed.size() + merged.stream().mapToLong(Pack::entries).sum());
+        DirectAccess.LogRanges log = access.bufferedLog(Runtime.getRuntime().maxMemory() / 8);
+        PackCursor older = new PackCursor(bases);
+        PackCursor copied = new PackCursor(merged);
+        PackEntry next = copied.next();
+        for (Identity identity : changed) {
+            for (; next != null && Identity.ORDER.compare(next.identity(), identity) < 0; next = copied.next()) {
+                writer.add(next);
+            }
+            PackEntry same = next != null && next.identity().equals(identity) ? next : null;
+            next = same == null ? next : copied.next();
+            writer.add(
+                    formerNames.contains(identity)
+                            ? PackEntry.tombstone(identity)
+                            : compact(
+                                    identity,
+                                    index.source(
+                                            identity, before, any -> same != null ? same : older.find(identity), log)));
+        }
+        for (; next != null; next = copied.next()) {
+            writer.add(next);
+        }
+        writer.finish(names);
+    }
+
+    private PackEntry compact(Identity identity, ObjectSource source) {
+        LoggedObject logged = source.logged();
+        boolean absorbs = toAbsorb.contains(identity);
+        if (source.packed() == null && !absorbs && (logged == null || logged.lastUpTo(position) == 0)) {
+            return PackEntry.tombstone(identity);
+        }
+        PackedObject packed = new ObjectCompaction(identity, source, position, isPassive(identity, logged))
+                .run(LogVolume.PACKED_BYTES, absorbs);
+        CheckpointDirectory.Entry entry = entries.get(identity);
+        long superseded = packed.file();
+        if (absorbs && entry != null && packed.image() != null && superseded >= entry.newest()) {
+            cleanup.add(() -> {
+                if (entry.equals(index.directory().find(identity))) {
+                    index.discard(index.files().take(identity, each -> each.number() <= superseded));
+                    index.directory().packed(identity, entry);
+                }
+            });
+        }
+        return packed.encode();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.reknit.runtime.durable.compaction;
+
+import dev.reknit.FaultToleranceException;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
+import dev.reknit.runtime.durable.checkpoint.LogCheckpoint;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.UnitRecord;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Chooses the position up to which a compaction replaces the log. For the thread that writes checkpoints. */
+final class CompactionPoint {
+    /** Each attempt waits for the object's lock for a moment. */
+    private static final int ATTEMPTS = 10;
+
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private CompactionPoint() {}
+
+    /** Returns a durable position up to which no record can be decided or voided any more; 0 if there is none. */
+    static long choose(DurableStore store) {
+        long position = store.settled() - 1;
+        store.durables().forEach(CompactionPoint::checkpointIfCostly);
+        position = Math.max(position, store.store().first() - 1);
+        for (DurableObject each : store.durables()) {
+            if (each.effects() == null && each.log().last() != 0 && !awaitSettled(each)) {
+                return 0;
+            }
+            LoggedObject logged = store.index().find(each.log().number());
+            long undecided = logged == null ? 0 : logged.undecidedUpTo(position);
+            if (undecided != 0 && !awaitSettled(each)) {
+                position = undecided - 1;
+            }
+        }
+        for (UnitRecord unit : store.index().units().inDoubt()) {
+            for (UnitRecord.Part each : unit.parts()) {
+                position = Math.min(position, each.position() - 1);
+            }
+        }
+        return position < store.store().first() - 1 ? 0 : position;
+    }
+
+    /** Only a live object can turn its commands into a state, and it writes large changes at less cost. */
+    private static void checkpointIfCostly(DurableObject durable) {
+        Object self = durable.object();
+        boolean isCostly = durable.effects() == null
+                ? durable.log().last() != 0 && durable.measures().changes() > 0
+                : durable.unsaved().volume().isLarge() && !LogCheckpoint.isPacked(durable);
+        if (self != null && isCostly && durable.saves() && awaitSettled(durable)) {
+            try {
+                durable.store()
+                        .writer()
+                        .run(durable, new CheckpointTask(durable, self, CheckpointReason.LOG_SIZE, false)::run);
+            } catch (FaultToleranceException | IllegalStateException reported) {
+                // Its records are carried.
+            }
+        }
+    }
+
+    /** Waits for a moment at which no call on an object, or around one, is running. */
+    private static boolean awaitSettled(DurableObject durable) {
+        for (int i = 0; i < ATTEMPTS; i++) {
+            if (durable.betweenCalls(durable::isSettled)) {
+                return true;
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        return false;
+    }
+}

@@ -1,0 +1,214 @@
+package dev.reknit.runtime.durable.compaction;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.NestedRecoveries;
+import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.pack.Pack;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a store is compacted, and switches it to the new packs. Thread-safe; the work is done by the thread that
+ * writes checkpoints, while calls continue.
+ *
+ * <p>A crash is harmless at each step: the pack becomes durable, the log announces it, the merged packs are deleted,
+ * and the log is pruned.
+ */
+public final class Compactor {
+    private static final long DEFAULT_LOG_BYTES = 64 << 20;
+    private static final long MIN_LOG_BYTES = 1 << 10;
+
+    /** The index of so many changed objects takes about a tenth of the heap. */
+    private static final long MAX_CHANGED_OBJECTS = Runtime.getRuntime().maxMemory() >> 12;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final DurableStore store;
+    private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> running = new AtomicReference<>();
+    private final List<Runnable> cleanup = new ArrayList<>();
+    private volatile @Nullable DirectAccess access;
+    private volatile long maxLogBytes;
+    private volatile boolean stopped;
+
+    /** Only backups and shipping need the log before this position. */
+    private volatile long neededFrom;
+
+    /** The sizes of the indexes after the last attempt. */
+    private volatile int indexed;
+
+    private volatile int fileOwners;
+
+    public Compactor(DurableStore store) {
+        this.store = store;
+    }
+
+    /** Enables compaction, if the store supports it. Its atomic calls in doubt have been resolved. */
+    public void start(StoreSettings settings) {
+        maxLogBytes = settings.bytes("maxLogBytes", MIN_LOG_BYTES, 0);
+        DirectAccess direct = store.contents().access();
+        if (direct == null) {
+            return;
+        }
+        Packs packs = store.contents().leases().current();
+        neededFrom = packs.position() + 1;
+        access = direct;
+        direct.onNewSegment(this::logGrew);
+        for (Pack each : packs.all()) {
+            if (each.indexDamage() != null) {
+                store.report(StoreCode.PACK_INDEX_REBUILT, store, each.indexDamage());
+                request();
+            }
+        }
+        logGrew();
+        indexGrew();
+    }
+
+    public boolean isEnabled() {
+        return access != null;
+    }
+
+    /** Notes that checkpoint files have replaced the log before a position. */
+    public void neededFrom(long position) {
+        neededFrom = position;
+    }
+
+    private void logGrew() {
+        long bytes = Objects.requireNonNull(access).logBytesFrom(neededFrom);
+        if (maxLogBytes != 0
+                ? bytes > maxLogBytes
+                : bytes > DEFAULT_LOG_BYTES && bytes > store.checkpointIndex().bytes()) {
+            request();
+        }
+    }
+
+    /** Starts a compaction if the indexes take too much memory. */
+    public void indexGrew() {
+        if (isEnabled()
+                && (store.index().size() - indexed > MAX_CHANGED_OBJECTS
+                        || store.checkpointIndex().objects() > 2 * fileOwners + Compaction.MAX_FILE_OWNERS)) {
+            request();
+        }
+    }
+
+    /** Delays a thread that is about to add to the index, if compaction has fallen behind. */
+    public void throttle() {
+        indexGrew();
+        if (store.index().size() - indexed > 2 * MAX_CHANGED_OBJECTS
+                && !NestedRecoveries.isActive()
+                && UndoLog.current() == null) {
+            awaitRunning();
+        }
+    }
+
+    private void request() {
+        CompletableFuture<@Nullable Void> own = new CompletableFuture<>();
+        if (!stopped && running.compareAndSet(null, own)) {
+            var unused = store.submit(this::compact).whenComplete((done, failure) -> {
+                running.set(null);
+                own.complete(null);
+                if (failure != null && store.store().failure() == null) {
+                    store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
+                }
+            });
+        }
+    }
+
+    /** Lets a running compaction finish, so that short-lived programs compact too, and starts no other. */
+    public void stop() {
+        stopped = true;
+        awaitRunning();
+    }
+
+    private void awaitRunning() {
+        CompletableFuture<@Nullable Void> compaction = running.get();
+        if (compaction != null && !store.writer().isThisThread()) {
+            compaction
+                    .copy()
+                    .completeOnTimeout(null, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        }
+    }
+
+    /** Compacts the log, unless a running call prevents that. For the thread that writes checkpoints. */
+    public void compact() {
+        DirectAccess direct = access;
+        if (direct == null || store.isClosed() || store.store().failure() != null) {
+            return;
+        }
+        try {
+            store.finishDeletions();
+            cleanUp();
+            long position = CompactionPoint.choose(store);
+            if (position > store.contents().leases().current().position()) {
+                Compaction compaction = new Compaction(store, direct, position);
+                Packs written = compaction.write();
+                cleanup.addAll(compaction.cleanup());
+                install(written);
+            }
+        } finally {
+            indexed = store.index().size();
+            fileOwners = store.checkpointIndex().objects();
+        }
+    }
+
+    /** Rewrites the packs without any trace of some removed objects. For the thread that writes checkpoints. */
+    public void erase(Set<Identity> identities) {
+        cleanUp();
+        Packs before = store.contents().leases().current();
+        Map<Long, Identity> names = new HashMap<>(before.names(store.store()));
+        if (names.values().removeAll(identities) || identities.stream().anyMatch(each -> before.entry(each) != null)) {
+            Snapshot written = store.store()
+                    .writeSnapshot(before.position(), output -> before.rewrite(output, identities, names, null));
+            install(new Packs(
+                    List.of(new Pack(Objects.requireNonNull(store.contents().access()), written)), before.position()));
+        }
+    }
+
+    private void install(Packs packs) {
+        StoreIndex index = store.contents();
+        List<Pack> merged = new ArrayList<>(index.leases().current().all());
+        merged.removeAll(packs.all());
+        index.leases().install(packs);
+        neededFrom = packs.position() + 1;
+        cleanup.add(() -> merged.forEach(index::discard));
+        cleanUp();
+    }
+
+    /** Deletes what the current packs have replaced. If that fails, the next compaction repeats it. */
+    private void cleanUp() {
+        if (cleanup.isEmpty()) {
+            return;
+        }
+        StoreIndex index = store.contents();
+        Packs packs = index.leases().current();
+        long unused = packs.announce(store.store());
+        if (!index.leases().awaitOutdatedReaders(TIMEOUT)) {
+            throw new StoreException(
+                    "The old packs of store " + store
+                            + " cannot be deleted yet: an object has been recovering for over " + TIMEOUT.toSeconds()
+                            + " s.",
+                    null);
+        }
+        cleanup.forEach(Runnable::run);
+        index.log().discardUpTo(packs.position(), named -> store.isLive(Identity.of(named)));
+        store.prunePacked(packs.position() + 1);
+        cleanup.clear();
+    }
+}

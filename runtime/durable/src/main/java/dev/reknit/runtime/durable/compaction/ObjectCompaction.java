@@ -1,0 +1,239 @@
+package dev.reknit.runtime.durable.compaction;
+
+import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.durable.checkpoint.CheckpointStamp;
+import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.lifecycle.ObjectSource;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.encoding.GraphMerge;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.LoggedPart;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compacts one object: merges its redo records into an image by the rules of recovery, and carries the records that
+ * cannot be merged. Loads no class of the application. For one use by one thread.
+ */
+public final class ObjectCompaction {
+    private static final long MAX_CARRIED_BYTES =
+            Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 8);
+    private static final int CARRIED_OVERHEAD = 96;
+
+    private final Identity identity;
+    private final ObjectSource source;
+    private final @Nullable LoggedObject logged;
+    private final @Nullable PackedObject previous;
+    private final long until;
+    private final boolean isPassive;
+
+    /** The newest usable checkpoint file, after those that it builds on. */
+    private final List<StoredCheckpoint> chain;
+
+    private final List<PackedObject.Carried> carried = new ArrayList<>();
+    private long carriedBytes;
+
+    /** The position of the first part of the logged checkpoint that was read last. */
+    private long partsFrom;
+
+    private long millis;
+    private GraphMerge merge = new GraphMerge();
+
+    /**
+     * Prepares it.
+     *
+     * @param until the last position to compact. Atomic calls that are undecided up to there have failed
+     * @param isPassive whether every later record comes from an object that has loaded the state as of that position
+     */
+    public ObjectCompaction(Identity identity, ObjectSource source, long until, boolean isPassive) {
+        this.identity = identity;
+        this.source = source;
+        this.logged = source.logged();
+        this.previous = source.packed();
+        this.until = until;
+        this.isPassive = isPassive;
+        this.chain = newestChain(source);
+        this.millis = previous == null ? 0 : previous.millis();
+    }
+
+    private static List<StoredCheckpoint> newestChain(ObjectSource source) {
+        for (StoredCheckpoint each : source.files()) {
+            List<StoredCheckpoint> chain = source.continues(each) ? source.chain(each) : null;
+            if (chain != null) {
+                return chain;
+            }
+        }
+        return List.of();
+    }
+
+    /**
+     * Returns the object's new entry.
+     *
+     * @param maxFileBytes the records after larger checkpoint files are carried, not merged with them
+     * @param copiesFile whether to make an image of a file that no record follows
+     */
+    public PackedObject run(long maxFileBytes, boolean copiesFile) {
+        StoredCheckpoint file = chain.isEmpty() ? null : chain.get(chain.size() - 1);
+        long start = file != null ? file.position() : previous == null ? 0 : previous.floor();
+        long fileBytes = 0;
+        for (StoredCheckpoint each : chain) {
+            fileBytes += each.snapshot().bytes();
+            millis = Math.max(millis, each.snapshot().created().toEpochMilli());
+        }
+        boolean hasChanges = logged != null && logged.lastCheckpoint() > start;
+        if (fileBytes <= maxFileBytes && start <= until && (hasChanges || (copiesFile && file != null))) {
+            try {
+                PackedObject merged = merge(file, start, copiesFile);
+                if (merged != null) {
+                    return merged;
+                }
+            } catch (StateReadException | StoreCorruptException damaged) {
+                // Carrying loses nothing, so the object recovers if a good copy of its file is put back.
+            }
+        }
+        clearCarried();
+        source.read(start, until, this::carry);
+        if (file != null) {
+            return entry(Math.min(start, last()), previous == null ? 0 : previous.file(), null, true);
+        }
+        return previous == null
+                ? entry(0, 0, null, true)
+                : entry(start, previous.file(), previous.image(), previous.mayHaveMessages());
+    }
+
+    /** Returns null if no record can be merged. */
+    private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
+        PackedObject.Image base = file != null || previous == null ? null : previous.image();
+        chain.forEach(each -> source.read(each, (type, bytes) -> {
+if (type != ReplicaCheckpoints.CALL) { // The first change after the calls of a cluster is a whole state.
+merge.record(type, bytes);
+}}));
+        if (base != null) {
+            base.forEach(merge::record);
+        }
+        LoggedCheckpoints changes = new LoggedCheckpoints(
+                logged,
+                file == null && base == null ? 0 : start,
+                () -> merge = new GraphMerge(),
+                (type, bytes) -> merge.record(type, bytes));
+        long image = logged == null ? 0 : logged.lastImage();
+        source.read(image <= until ? Math.max(start, image - 1) : start, until, (position, type, data) -> {
+            changes.read(position, type, data.duplicate());
+            if (changes.position() == position) {
+                noteTime(type, data);
+                clearCarried();
+            } else {
+                carry(position, type, data);
+            }
+        });
+        if (changes.gap() == 0 && changes.isAny()) {
+            return merged(changes.position(), changes.root(), changes.hash());
+        }
+        return changes.gap() == 0 && file != null && copiesFile
+                ? merged(start, file.header().root(), file.header().hash())
+                : null;
+    }
+
+    private PackedObject merged(long position, long root, long hash) {
+        merge.keep(root);
+        if (!isPassive || carriesChanges()) {
+            merge.keepAll();
+        }
+        long superseded = previous == null ? 0 : previous.file();
+        for (StoredCheckpoint each : source.files()) {
+            if (each.position() < position || chain.contains(each)) {
+                superseded = Math.max(superseded, each.number());
+            }
+        }
+        return entry(
+                position,
+                superseded,
+                PackedObject.Image.of(root, hash, merge),
+                merge.hasElementsIn(Outbox.class.getName(), "messages"));
+    }
+
+    private PackedObject entry(long floor, long file, PackedObject.@Nullable Image image, boolean hasMessages) {
+        if (isPassive && !carriesChanges() && (image != null || !chain.isEmpty())) {
+            clearCarried(); // The next object with this key declares itself again.
+        }
+        long lastUnit = Math.max(previous == null ? 0 : previous.lastUnit(), logged == null ? 0 : logged.lastUnit());
+        return new PackedObject(
+                identity,
+                source.number(),
+                floor,
+                file,
+                Math.max(floor, last()),
+                millis,
+                lastUnit,
+                image,
+                List.copyOf(carried),
+                hasMessages || carriesChanges());
+    }
+
+    private long last() {
+        return Math.max(previous == null ? 0 : previous.last(), logged == null ? 0 : logged.lastUpTo(until));
+    }
+
+    private boolean carriesChanges() {
+        return !carried.isEmpty() && carried.stream().anyMatch(each -> each.type() != RecordType.DECLARATION);
+    }
+
+    private void carry(long position, int type, ByteBuffer data) {
+        noteTime(type, data);
+        if (type == RecordType.COMMIT) {
+            CommitRecord commit = CommitRecord.read(data);
+            for (CommitRecord.Section each : commit.sections()) {
+                if (each.object() == source.number() && each.isInline()) {
+                    add(position, type, commit.only(each));
+                }
+            }
+        } else if (type != RecordType.UNIT) {
+            add(
+                    position,
+                    type,
+                    ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip());
+        }
+        if (type == RecordType.CHECKPOINT) {
+            partsFrom = LoggedPart.read(data).isFirst() ? position : partsFrom;
+            if (logged != null && logged.isUndecided(position)) {
+                carried.removeIf(each -> each.type() == type && each.position() >= partsFrom);
+            }
+        }
+    }
+
+    private void noteTime(int type, ByteBuffer data) {
+        millis = Math.max(millis, RecordType.millis(type, data));
+        ByteBuffer part = data.duplicate();
+        if (type == RecordType.CHECKPOINT && LoggedPart.read(part).isFirst()) {
+            CheckpointHeader unused = CheckpointHeader.read(part);
+            millis = Math.max(millis, CheckpointStamp.read(part).millis());
+        }
+    }
+
+    private void add(long position, int type, ByteBuffer data) {
+        carriedBytes += data.remaining() + CARRIED_OVERHEAD;
+        if (carriedBytes > MAX_CARRIED_BYTES) {
+            throw new StoreException(
+                    identity + " has over " + MAX_CARRIED_BYTES + " bytes of records that compaction cannot merge."
+                            + " Load the object, and call Checkpoints.checkpoint with it.",
+                    null);
+        }
+        carried.add(new PackedObject.Carried(position, type, data));
+    }
+
+    private void clearCarried() {
+        carried.clear();
+        carriedBytes = 0;
+    }
+}

@@ -1,0 +1,111 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.RecordSource;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.RecordReader;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Everything that a store has of one object. Recovery and compaction both read it from here. For one thread. */
+public final class ObjectSource implements RecordSource {
+    private final StoreIndex index;
+    private final List<StoredCheckpoint> files;
+    private final @Nullable PackedObject packed;
+    private final long packedUpTo;
+    private final DirectAccess.@Nullable LogRanges ranges;
+    private final @Nullable LoggedObject logged;
+    private final long number;
+
+    ObjectSource(
+            StoreIndex index,
+            Identity identity,
+            List<StoredCheckpoint> files,
+            @Nullable PackedObject packed,
+            long packedUpTo,
+            DirectAccess.@Nullable LogRanges ranges) {
+        this.index = index;
+        this.files = files;
+        this.packed = packed;
+        this.packedUpTo = packedUpTo;
+        this.ranges = ranges;
+        LogIndex log = index.log();
+        long known = packed != null && packed.number() != 0
+                ? packed.number()
+                : files.isEmpty() ? 0 : files.get(0).header().number();
+        LoggedObject found = log.find(known);
+        if (packed != null && !packed.records().isEmpty()) {
+            found = log.findOrName(known, packed.identity().name(), identity.key());
+            packed.read(0, found::carried);
+        }
+        // Earlier versions gave an object another number if all its records had been pruned.
+        this.logged = found != null ? found : index.resolver().logged(identity);
+        this.number = logged == null ? known : logged.number();
+    }
+
+    /** Returns all checkpoint files, newest first. */
+    public List<StoredCheckpoint> files() {
+        return files;
+    }
+
+    /** Returns whether the records bring a checkpoint file up to date. */
+    public boolean continues(StoredCheckpoint file) {
+        return (packed == null || packed.continues(file.snapshot()))
+                && (logged == null || logged.isTrueAt(file.position()));
+    }
+
+    /** Returns a file after those that it builds on; null if one is missing. */
+    public @Nullable List<StoredCheckpoint> chain(StoredCheckpoint file) {
+        return index.files().chain(file);
+    }
+
+    /** Passes on the state in one file. */
+    public void read(StoredCheckpoint file, EncodedRecords.Taker to) {
+        index.store().readSnapshot(file.snapshot(), (record, type, data) -> {
+            if (record > 1) {
+                byte[] bytes = new byte[data.remaining()];
+                data.get(bytes);
+                to.take(type, bytes);
+            }
+        });
+    }
+
+    public @Nullable PackedObject packed() {
+        return packed;
+    }
+
+    /** Returns its number in the log; 0 if it was never declared. */
+    public long number() {
+        return number;
+    }
+
+    @Override
+    public @Nullable LoggedObject logged() {
+        return logged;
+    }
+
+    @Override
+    public void read(long after, RecordReader reader) {
+        read(after, index.store().durable(), reader);
+    }
+
+    /** Reads the records after one position, up to another. */
+    public void read(long after, long until, RecordReader reader) {
+        if (packed != null) {
+            packed.read(after, reader);
+        }
+        if (logged == null || logged.firstAfter(after) > until) {
+            return;
+        }
+        if (ranges != null) {
+            logged.read(ranges, Math.max(after, packedUpTo), until, reader);
+        } else {
+            index.log().read(index.store(), logged, logged.firstAfter(after), reader);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.commit.InDoubtUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Removes an object by a tombstone in the log. Unlike a {@link Deletion}, it leaves the bytes to compaction. */
+final class Removal {
+    private final DurableStore store;
+
+    /** The object under its name and its former names. */
+    private final List<Identity> identities;
+
+    private boolean existed;
+
+    Removal(DurableStore store, List<Identity> identities) {
+        this.store = store;
+        this.identities = identities;
+    }
+
+    /** Returns whether the object existed, once its removal is durable. */
+    boolean run() {
+        store.store().checkAvailable();
+        store.compactor().throttle();
+        List<DurableObject> live = store.claims().keep(identities);
+        existed = !live.isEmpty();
+        CompletableFuture<@Nullable Void> withFiles = null;
+        try {
+            live.forEach(InDoubtUnit::checkReleasable);
+            live.forEach(DurableObject::delete);
+            store.writer().awaitClosedObjects();
+            if (identities.stream()
+                    .allMatch(each -> store.checkpointIndex().of(each).isEmpty())) {
+                appendTombstones();
+            } else {
+                withFiles = store.submit(this::removeWithFiles);
+                Checkpoints.join(withFiles);
+            }
+            return existed;
+        } finally {
+            if (withFiles == null) {
+                store.claims().free(identities);
+            }
+        }
+    }
+
+    private void removeWithFiles() {
+        try {
+            if (store.store().first() > store.contents().leases().current().position() + 1) {
+                store.compactor().compact(); // Its file may be the only one that accounts for the pruned log.
+            }
+            appendTombstones();
+            identities.forEach(
+                    each -> store.contents().discard(store.checkpointIndex().take(each, any -> true)));
+        } finally {
+            store.claims().free(identities);
+        }
+        store.contents().deleteObsolete();
+    }
+
+    /** One record has all names, so that a crash cannot expose an older state. */
+    private void appendTombstones() {
+        Identity own = identities.get(0);
+        Map<Identity, Set<Long>> found = new LinkedHashMap<>();
+        List<Identity> aliases = store.resolver().aliases(own);
+        Stream.concat(identities.stream(), aliases.stream())
+                .filter(each -> aliases.contains(each) || store.contents().has(each))
+                .forEach(each -> found.put(each, Deletion.numbers(store, each)));
+        if (!found.isEmpty()) {
+            existed = true;
+            long position = store.directory().giveUp(store.store(), found, false);
+            store.resolver().forget(own);
+            store.store().awaitDurable(position);
+        }
+    }
+}

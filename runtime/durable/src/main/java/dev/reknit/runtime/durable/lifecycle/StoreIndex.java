@@ -1,0 +1,288 @@
+package dev.reknit.runtime.durable.lifecycle;
+
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
+import dev.reknit.runtime.durable.checkpoint.MissingCheckpoint;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.Pack;
+import dev.reknit.runtime.durable.pack.PackCursor;
+import dev.reknit.runtime.durable.pack.PackEntry;
+import dev.reknit.runtime.durable.pack.PackFinder;
+import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a store has each object: in checkpoint files, in packs, and in the log after the packs. Building it changes
+ * nothing in the store, and does no work for objects that are only in packs. Thread-safe once it is built.
+ */
+public final class StoreIndex {
+    private final Store store;
+    private final @Nullable DirectAccess access;
+    private final LogIndex log = new LogIndex();
+    private final CheckpointIndex files = new CheckpointIndex();
+    private final CheckpointDirectory directory = new CheckpointDirectory(log);
+    private final FormerNameResolver resolver = new FormerNameResolver(this);
+    private final PackFinder finder;
+    private final PackLeases leases = new PackLeases();
+    private final Map<Long, StoreCorruptException> damaged = new LinkedHashMap<>();
+
+    /** The files that are no part of the store any more, and have to be deleted before the log is pruned. */
+    private final Queue<Snapshot> obsolete = new ConcurrentLinkedQueue<>();
+
+    private boolean isPastPacks;
+
+    public StoreIndex(Store store) {
+        this.store = store;
+        this.access = store.directAccess();
+        this.finder = new PackFinder(store);
+    }
+
+    /** Builds the index, and shows each checkpoint file and each log record to others. */
+    public StoreIndex build(Consumer<StoredCheckpoint> checkpoints, RecordReader records) {
+        store.snapshots().forEach(each -> readHead(each, checkpoints));
+        Packs packs = finder.open();
+        leases.install(packs);
+        obsolete.addAll(finder.obsolete());
+        Map<Long, Identity> names = packs.names(store);
+        store.read(store.first(), (position, type, data) -> {
+            if (position > packs.position()) {
+                passPacks(packs, names);
+            }
+            if (isPastPacks || type == RecordType.RUN || type == RecordType.UNIT) {
+                log.read(position, type, data.duplicate());
+            }
+            finder.read(position, type, data.duplicate());
+            records.read(position, type, data.duplicate());
+            directory.read(position, type, data);
+        });
+        passPacks(packs, names);
+        dropRemovedFiles();
+        files.owners()
+                .forEach(owner -> nameIfLogged(files.of(owner).get(0).header().number(), owner));
+        directory.all().forEach((identity, entry) -> nameIfLogged(entry.number(), identity));
+        return this;
+    }
+
+    private void readHead(Snapshot snapshot, Consumer<StoredCheckpoint> checkpoints) {
+        try {
+            store.readHead(snapshot, (number, type, data) -> {
+                if (type == Pack.HEAD) {
+                    finder.add(snapshot, data);
+                } else {
+                    StoredCheckpoint file = new StoredCheckpoint(snapshot, CheckpointHeader.read(data));
+                    files.add(file);
+                    checkpoints.accept(file);
+                }
+            });
+        } catch (StoreCorruptException unreadable) {
+            damaged.put(snapshot.number(), unreadable);
+        }
+    }
+
+    private void passPacks(Packs packs, Map<Long, Identity> names) {
+        if (!isPastPacks && packs.position() > 0) {
+            dropRemovedFiles();
+            log.discardUpTo(packs.position(), any -> false);
+            names.forEach((number, identity) -> log.name(number, identity.name(), identity.key()));
+        }
+        isPastPacks = true;
+    }
+
+    private void dropRemovedFiles() {
+        log.removed().forEach((named, position) -> discard(files.takeBefore(Identity.of(named), position)));
+    }
+
+    private void nameIfLogged(long number, Identity identity) {
+        if (log.find(number) != null) {
+            LoggedObject unused = log.findOrName(number, identity.name(), identity.key());
+        }
+    }
+
+    /** Returns the checkpoint files that are missing, except for those that compaction has moved into packs. */
+    public List<MissingCheckpoint> missingCheckpoints() {
+        List<MissingCheckpoint> missing = new ArrayList<>();
+        for (MissingCheckpoint each : MissingCheckpoint.in(directory, files, damaged.keySet())) {
+            PackedObject packed = packedIfIntact(each.owner());
+            CheckpointDirectory.Entry entry = directory.find(each.owner());
+            if (packed == null || packed.image() == null || each.newest() > packed.file()) {
+                missing.add(each);
+            } else if (entry != null && entry.newest() <= packed.file()) {
+                directory.packed(each.owner(), entry);
+            }
+        }
+        return missing;
+    }
+
+    /** Returns the entry of an object in the current packs; null if there is none, or its block is damaged. */
+    public @Nullable PackedObject packedIfIntact(Identity identity) {
+        try {
+            return packed(identity);
+        } catch (StoreCorruptException unreadable) {
+            return null;
+        }
+    }
+
+    /** Returns the entry of an object in the current packs, or null. */
+    public @Nullable PackedObject packed(Identity identity) {
+        try (PackLeases.Lease lease = leases.acquire()) {
+            return isRemoved(identity, lease.packs()) ? null : lease.packs().find(identity);
+        }
+    }
+
+    /** Returns whether a tombstone in the log hides an object's entry in some packs. */
+    public boolean isRemoved(Identity identity, Packs packs) {
+        return log.removed().getOrDefault(identity.inLog(), 0L) > packs.position();
+    }
+
+    /** Returns whether the store has anything under an identity. */
+    public boolean has(Identity identity) {
+        return log.numberOf(identity.name(), identity.key()) != 0
+                || !files.of(identity).isEmpty()
+                || directory.find(identity) != null
+                || packed(identity) != null;
+    }
+
+    /** Returns the sources of an object's state, which are valid while the packs are leased. */
+    public ObjectSource source(Identity identity, Packs packs) {
+        return source(identity, packs, packs::entry, access == null ? null : access.log());
+    }
+
+    /** The same, with other readers of the packs and the log. */
+    public ObjectSource source(
+            Identity identity,
+            Packs packs,
+            Function<Identity, @Nullable PackEntry> entries,
+            DirectAccess.@Nullable LogRanges ranges) {
+        PackEntry entry = isRemoved(identity, packs) ? null : entries.apply(identity);
+        List<StoredCheckpoint> own = files.of(identity);
+        for (Identity each : resolver.aliases(identity)) {
+            entry = (entry != null && !entry.isTombstone()) || isRemoved(each, packs) ? entry : packs.entry(each);
+            own.addAll(files.of(each));
+            own.sort(Comparator.comparingLong(StoredCheckpoint::number).reversed());
+        }
+        return new ObjectSource(this, identity, own, entry == null ? null : entry.decode(), packs.position(), ranges);
+    }
+
+    /** Returns the first saved objects after one, in order, up to the first that is not wanted. */
+    public List<Identity> after(Identity previous, int limit, Predicate<Identity> wanted) {
+        try (PackLeases.Lease lease = leases.acquire()) {
+            NavigableSet<Identity> found = new TreeSet<>(Identity.ORDER);
+            log.after(previous.inLog(), limit).forEach(each -> found.add(Identity.of(each)));
+            found.addAll(files.owners());
+            found.addAll(directory.all().keySet());
+            PackCursor cursor = new PackCursor(lease.packs().all()).seek(previous);
+            int count = 0;
+            for (PackEntry each = cursor.next();
+                    each != null && count < limit && wanted.test(each.identity());
+                    each = cursor.next()) {
+                if (!each.isTombstone()
+                        && !isRemoved(each.identity(), lease.packs())
+                        && !each.identity().equals(previous)) {
+                    found.add(each.identity());
+                    count++;
+                }
+            }
+            return found.tailSet(previous, false).stream()
+                    .takeWhile(wanted)
+                    .limit(limit)
+                    .toList();
+        }
+    }
+
+    /** Returns the names of the classes that have saved objects. */
+    public Set<String> names() {
+        Set<String> names = new TreeSet<>();
+        log.names((name, key) -> names.add(name));
+        files.owners().forEach(each -> names.add(each.name()));
+        directory.all().keySet().forEach(each -> names.add(each.name()));
+        try (PackLeases.Lease lease = leases.acquire()) {
+            PackCursor cursor = new PackCursor(lease.packs().all(), range -> {});
+            for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
+                if (!each.isTombstone() && !isRemoved(each.identity(), lease.packs())) {
+                    names.add(each.identity().name());
+                    cursor.seek(new Identity(each.identity().name() + '\0', null));
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Has some checkpoint files deleted by {@link #deleteObsolete}. */
+    public void discard(List<StoredCheckpoint> checkpoints) {
+        checkpoints.forEach(each -> obsolete.add(each.snapshot()));
+    }
+
+    public void discard(Pack pack) {
+        obsolete.add(pack.snapshot());
+    }
+
+    /** Deletes the discarded files. For one thread at a time. */
+    public void deleteObsolete() {
+        for (Snapshot each = obsolete.peek(); each != null; each = obsolete.peek()) {
+            store.deleteSnapshot(each);
+            obsolete.remove();
+        }
+    }
+
+    /** Returns the snapshots whose first records are damaged, by their numbers. */
+    public Map<Long, StoreCorruptException> damaged() {
+        return damaged;
+    }
+
+    public Store store() {
+        return store;
+    }
+
+    public @Nullable DirectAccess access() {
+        return access;
+    }
+
+    public LogIndex log() {
+        return log;
+    }
+
+    public CheckpointIndex files() {
+        return files;
+    }
+
+    public CheckpointDirectory directory() {
+        return directory;
+    }
+
+    public FormerNameResolver resolver() {
+        return resolver;
+    }
+
+    public PackFinder finder() {
+        return finder;
+    }
+
+    public PackLeases leases() {
+        return leases;
+    }
+}

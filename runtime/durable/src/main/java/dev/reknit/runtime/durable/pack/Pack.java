@@ -1,0 +1,151 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One pack, with its index in memory. It is a snapshot to the store, to backups and to shipping. Thread-safe. */
+public final class Pack {
+    /** The type of the first record, which lists the packs that this one builds on. */
+    public static final int HEAD = 16;
+
+    static final int BLOCK = 17;
+
+    /** The beginning of a block or index that is too long for one record. */
+    static final int PART = 18;
+
+    static final int END = 19;
+    static final int INDEX = 20;
+    static final int TRAILER = 21;
+
+    /** The trailer begins within so many bytes of the end, even if it is encrypted. */
+    private static final int TRAILER_BYTES = 96;
+
+    private final DirectAccess access;
+    private final Snapshot snapshot;
+    private final PackIndex index;
+    private final @Nullable StoreCorruptException indexDamage;
+
+    /** A block or other item, and the offset after it. */
+    private record Item(int type, ByteBuffer data, long next) {}
+
+    /**
+     * Reads the index, or rebuilds it from the blocks if it is damaged.
+     *
+     * @throws StoreCorruptException if both the index and a block are damaged
+     */
+    public Pack(DirectAccess access, Snapshot snapshot) {
+        this.access = access;
+        this.snapshot = snapshot;
+        PackIndex found;
+        StoreCorruptException damage = null;
+        try {
+            found = PackIndex.read(readIndex());
+        } catch (StoreCorruptException damaged) {
+            damage = damaged;
+            found = rebuildIndex();
+        }
+        this.index = found;
+        this.indexDamage = damage;
+    }
+
+    private ByteBuffer readIndex() {
+        for (long at = access.findRecord(snapshot, snapshot.bytes() - TRAILER_BYTES);
+                at >= 0 && at < snapshot.bytes(); ) {
+            Item item = read(at);
+            if (item.type == TRAILER) {
+                return read(PackBytes.number(item.data)).data;
+            }
+            at = item.next;
+        }
+        throw damaged(snapshot.bytes(), "the offset of its index is missing");
+    }
+
+    private PackIndex rebuildIndex() {
+        return scan(PackIndex.forAtMost(scan(PackIndex.forAtMost(0)).entries()));
+    }
+
+    private PackIndex scan(PackIndex into) {
+        long at = read(access.findRecord(snapshot, 0)).next;
+        for (Item item = read(at); item.type == BLOCK; item = read(at)) {
+            PackBlock block = new PackBlock(item.data);
+            PackEntry entry = block.next();
+            into.addBlock(Objects.requireNonNull(entry).identity(), at);
+            for (; entry != null; entry = block.next()) {
+                into.add(entry);
+            }
+            at = item.next;
+        }
+        return into;
+    }
+
+    private Item read(long offset) {
+        PackBytes bytes = new PackBytes();
+        int[] last = {PART};
+        long next = offset;
+        while (last[0] == PART) {
+            last[0] = 0;
+            next = access.readSnapshot(snapshot, next, (number, type, data) -> {
+                last[0] = type;
+                bytes.room(data.remaining()).put(data);
+            });
+        }
+        return new Item(last[0], bytes.take(), next);
+    }
+
+    PackBlock block(int number) {
+        Item item = read(index.offset(number));
+        PackEntry first = item.type == BLOCK ? new PackBlock(item.data.duplicate()).next() : null;
+        if (first == null || !first.identity().equals(index.first(number))) {
+            throw damaged(index.offset(number), "this is not the block that the index names");
+        }
+        return new PackBlock(item.data);
+    }
+
+    private StoreCorruptException damaged(long offset, String text) {
+        return new StoreCorruptException(
+                access.toString(), Flaw.damaged(Snapshot.file(snapshot.number()), offset, text));
+    }
+
+    @Nullable
+    PackEntry find(Identity identity) {
+        int block = index.mayHave(identity) ? index.blockOf(identity) : -1;
+        return block < 0 ? null : block(block).find(identity);
+    }
+
+    /** Reads the names that follow the index, which has to be intact. */
+    Map<Long, Identity> names() {
+        ByteBuffer from = readIndex();
+        PackIndex unused = PackIndex.read(from);
+        Map<Long, Identity> names = new HashMap<>();
+        while (from.hasRemaining()) {
+            names.put(PackBytes.number(from), PackBytes.identity(from));
+        }
+        return names;
+    }
+
+    PackIndex index() {
+        return index;
+    }
+
+    public Snapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Returns the number of its objects and tombstones. */
+    public long entries() {
+        return index.entries();
+    }
+
+    /** Returns why the index was rebuilt; null if it is intact. */
+    public @Nullable StoreCorruptException indexDamage() {
+        return indexDamage;
+    }
+}

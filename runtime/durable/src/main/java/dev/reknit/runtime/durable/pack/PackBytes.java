@@ -1,0 +1,82 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.journal.CommitRecord;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** A growing buffer for the variable-length values of a pack, and the methods that read them. */
+final class PackBytes {
+    private ByteBuffer buffer = ByteBuffer.allocate(128);
+
+    PackBytes number(long value) {
+        CommitRecord.putNumber(room(CommitRecord.NUMBER_BYTES), value);
+        return this;
+    }
+
+    static long number(ByteBuffer from) {
+        return CommitRecord.number(from);
+    }
+
+    static int count(ByteBuffer from) {
+        return Math.toIntExact(number(from));
+    }
+
+    PackBytes bytes(ByteBuffer bytes) {
+        number(bytes.remaining()).room(bytes.remaining()).put(bytes.duplicate());
+        return this;
+    }
+
+    static ByteBuffer slice(ByteBuffer from) {
+        return CommitRecord.block(from);
+    }
+
+    PackBytes text(String text) {
+        return bytes(encode(text));
+    }
+
+    PackBytes identity(Identity identity) {
+        String key = identity.key();
+        number(identity.flag()).text(identity.name());
+        return key == null ? this : text(key);
+    }
+
+    static Identity identity(ByteBuffer from) {
+        boolean hasKey = number(from) != 0;
+        return new Identity(decode(slice(from)).intern(), hasKey ? decode(slice(from)) : null);
+    }
+
+    static ByteBuffer encode(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static String decode(ByteBuffer text) {
+        return new String(copy(text), StandardCharsets.UTF_8);
+    }
+
+    static byte[] copy(ByteBuffer data) {
+        byte[] bytes = new byte[data.remaining()];
+        data.get(data.position(), bytes);
+        return bytes;
+    }
+
+    /** Returns the buffer, with room for so many more bytes. */
+    ByteBuffer room(int bytes) {
+        if (buffer.remaining() < bytes) {
+            buffer = ByteBuffer.allocate(Math.addExact(buffer.position(), Math.max(bytes, buffer.position() / 2)))
+                    .put(buffer.flip());
+        }
+        return buffer;
+    }
+
+    int size() {
+        return buffer.position();
+    }
+
+    /** Returns the contents, which are valid until the next write, and starts over. */
+    ByteBuffer take() {
+        ByteBuffer contents = buffer.slice(0, size());
+        buffer.clear();
+        return contents;
+    }
+}

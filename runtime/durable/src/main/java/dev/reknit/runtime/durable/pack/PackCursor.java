@@ -1,0 +1,115 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the entries of several packs in the order of their identities; the newest pack wins. For one thread. */
+public final class PackCursor {
+    private final List<Position> positions = new ArrayList<>();
+    private final @Nullable Consumer<String> skipped;
+
+    /** The next entry of one pack. */
+    private final class Position {
+        private final Pack pack;
+        private int number = -1;
+        private PackBlock block = new PackBlock(PackEntry.EMPTY);
+        private @Nullable PackEntry entry;
+
+        Position(Pack pack) {
+            this.pack = pack;
+        }
+
+        @Nullable
+        PackEntry peek() {
+            while (entry == null) {
+                entry = block.next();
+                if (entry == null && !nextBlock()) {
+                    break;
+                }
+            }
+            return entry;
+        }
+
+        private boolean nextBlock() {
+            PackIndex index = pack.index();
+            if (number + 1 >= index.blocks()) {
+                return false;
+            }
+            try {
+                block = pack.block(++number);
+            } catch (StoreCorruptException damaged) {
+                if (skipped == null) {
+                    throw damaged;
+                }
+                skipped.accept("from " + index.first(number)
+                        + (number + 1 < index.blocks() ? " to before " + index.first(number + 1) : " on"));
+            }
+            return true;
+        }
+
+        @Nullable
+        PackEntry seek(Identity identity) {
+            int wanted = pack.index().blockOf(identity);
+            if (wanted > number) {
+                number = wanted - 1;
+                block = new PackBlock(PackEntry.EMPTY);
+                entry = null;
+            }
+            for (PackEntry next = peek();
+                    next != null && Identity.ORDER.compare(next.identity(), identity) < 0;
+                    next = peek()) {
+                entry = null;
+            }
+            return entry;
+        }
+    }
+
+    /** Begins before the first entry of some packs, which are given newest first. */
+    public PackCursor(List<Pack> packs) {
+        this(packs, null);
+    }
+
+    /** The same, but skips damaged blocks and reports their ranges of keys, unless {@code skipped} is null. */
+    public PackCursor(List<Pack> packs, @Nullable Consumer<String> skipped) {
+        packs.forEach(each -> positions.add(new Position(each)));
+        this.skipped = skipped;
+    }
+
+    /** Skips the entries before an identity. */
+    public PackCursor seek(Identity identity) {
+        positions.forEach(each -> each.seek(identity));
+        return this;
+    }
+
+    /** Looks up objects in ascending order, reading each block once. Not to be mixed with {@link #next}. */
+    public @Nullable PackEntry find(Identity identity) {
+        for (Position each : positions) {
+            PackEntry entry = each.pack.index().mayHave(identity) ? each.seek(identity) : null;
+            if (entry != null && entry.identity().equals(identity)) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the next entry, which may be a tombstone; null at the end. */
+    public @Nullable PackEntry next() {
+        PackEntry least = null;
+        for (Position each : positions) {
+            PackEntry entry = each.peek();
+            if (entry != null && (least == null || Identity.ORDER.compare(entry.identity(), least.identity()) < 0)) {
+                least = entry;
+            }
+        }
+        for (Position each : positions) {
+            if (least != null && each.entry != null && each.entry.identity().equals(least.identity())) {
+                each.entry = null;
+            }
+        }
+        return least;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import dev.reknit.runtime.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Finds the current packs among the snapshots of a store, and the ones that are missing. For one thread. */
+public final class PackFinder implements RecordReader {
+    private final Store store;
+    private final NavigableMap<Long, Head> heads = new TreeMap<>();
+    private final List<Flaw> missing = new ArrayList<>();
+    private Packs packs = Packs.NONE;
+    private long announcedNumber;
+    private long announcedPosition;
+
+    private record Head(Snapshot snapshot, List<Long> bases) {}
+
+    public PackFinder(Store store) {
+        this.store = store;
+    }
+
+    /** Takes the first record of a pack. */
+    public void add(Snapshot snapshot, ByteBuffer head) {
+        List<Long> bases = new ArrayList<>();
+        while (head.hasRemaining()) {
+            bases.add(PackBytes.number(head));
+        }
+        heads.put(snapshot.number(), new Head(snapshot, bases));
+    }
+
+    /** Opens the newest pack and those that it builds on, as far as they can be read. */
+    public Packs open() {
+        if (heads.isEmpty()) {
+            return packs;
+        }
+        DirectAccess access = store.directAccess();
+        if (access == null) {
+            throw new StoreException(
+                    "The store in " + store + " has packs, which cannot be read through a wrapper that overrides read."
+                            + " Extend ForwardingStore, and leave that method alone.",
+                    null);
+        }
+        Head newest = heads.lastEntry().getValue();
+        List<Pack> all = new ArrayList<>();
+        open(newest.snapshot.number(), access, all);
+        newest.bases.forEach(each -> open(each, access, all));
+        packs = new Packs(List.copyOf(all), newest.snapshot.position());
+        return packs;
+    }
+
+    private void open(long number, DirectAccess access, List<Pack> into) {
+        Head head = heads.remove(number);
+        try {
+            if (head == null) {
+                missing.add(missing(number));
+            } else {
+                into.add(new Pack(access, head.snapshot));
+            }
+        } catch (StoreCorruptException damaged) {
+            missing.add(missing(number));
+        }
+    }
+
+    @Override
+    public void read(long position, int type, ByteBuffer data) {
+        if (type == RecordType.PACKS) {
+            announcedNumber = data.getLong();
+            announcedPosition = data.getLong();
+        }
+    }
+
+    /** Returns whether the store has packs, or its log says that it had. */
+    public boolean isAny() {
+        return announcedNumber != 0 || !packs.all().isEmpty();
+    }
+
+    /** Returns the packs without which objects are lost, after the log was read. */
+    public List<Flaw> missing() {
+        List<Flaw> all = new ArrayList<>(missing);
+        // A store that was restored to a moment lacks the later packs, but has the log that they replaced.
+        if (announcedPosition > packs.position() && store.first() > packs.position() + 1) {
+            all.add(missing(announcedNumber));
+        }
+        return all;
+    }
+
+    private static Flaw missing(long number) {
+        return Flaw.damaged(Snapshot.file(number), 0, "this pack of objects is missing or unreadable");
+    }
+
+    /** Returns the packs that a crash has kept from being deleted. */
+    public List<Snapshot> obsolete() {
+        return heads.values().stream().map(Head::snapshot).toList();
+    }
+}

@@ -1,0 +1,128 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.encoding.GraphMerge;
+import dev.reknit.runtime.encoding.RecordSink;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Snapshot;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that compaction has kept of the log records of one object. Its state is the image or a checkpoint file, followed
+ * by the carried records, followed by the log after the packs.
+ *
+ * @param number of the object in the log
+ * @param floor the records up to this position are discarded, so no older checkpoint file can be brought up to date
+ * @param file the checkpoint files up to this number are superseded by the image, or void
+ * @param last the position of its last compacted record
+ * @param millis the time of its last compacted change, in ms since 1970-01-01T00:00Z
+ * @param lastUnit the position of the last atomic call that it shared with another object or store; 0 for none
+ * @param image the state as of {@code floor}; null if a file or the constructor provides it
+ * @param records those that could not be merged, such as commands. They include no undecided atomic call
+ * @param mayHaveMessages false if it is known to have no outbox with a pending message
+ */
+public record PackedObject(
+        Identity identity,
+        long number,
+        long floor,
+        long file,
+        long last,
+        long millis,
+        long lastUnit,
+        @Nullable Image image,
+        List<Carried> records,
+        boolean mayHaveMessages) {
+
+    /** A log record at its original position. */
+    public record Carried(long position, int type, ByteBuffer data) {}
+
+    /**
+     * A whole state.
+     *
+     * @param root the number of the object in its graph
+     * @param hash of the calls that it has logged as commands
+     * @param classes the descriptions of its classes, which neighbours in a pack share
+     * @param chunks the other records of the state, each with its type and length
+     */
+    public record Image(long root, long hash, ByteBuffer classes, ByteBuffer chunks) {
+        /** Encodes the objects that a merge keeps. */
+        public static Image of(long root, long hash, GraphMerge merge) {
+            PackBytes classes = new PackBytes();
+            PackBytes chunks = new PackBytes();
+            merge.write((type, bytes, length) -> (type == RecordSink.CLASSES ? classes : chunks)
+                    .number(type)
+                    .bytes(ByteBuffer.wrap(bytes, 0, length)));
+            return new Image(root, hash, classes.take(), chunks.take());
+        }
+
+        /** Passes on the records of the state, each in an array of its own. */
+        public void forEach(EncodedRecords.Taker to) {
+            for (ByteBuffer from : List.of(classes.duplicate(), chunks.duplicate())) {
+                while (from.hasRemaining()) {
+                    to.take(PackBytes.count(from), PackBytes.copy(PackBytes.slice(from)));
+                }
+            }
+        }
+
+        public long bytes() {
+            return (long) classes.remaining() + chunks.remaining();
+        }
+    }
+
+    /** Returns whether recovery can start from a checkpoint file. */
+    public boolean continues(Snapshot checkpoint) {
+        return checkpoint.position() >= floor && checkpoint.number() > file;
+    }
+
+    /** Returns whether recovery needs no checkpoint file. */
+    public boolean isSelfContained() {
+        return image != null || (!records.isEmpty() && records.get(0).position == number);
+    }
+
+    /** Passes on the carried records after a position. */
+    public void read(long after, RecordReader to) {
+        for (Carried each : records) {
+            if (each.position > after) {
+                to.read(each.position, each.type, each.data.duplicate());
+            }
+        }
+    }
+
+    public PackEntry encode() {
+        PackBytes to = new PackBytes()
+                .number(number)
+                .number(floor)
+                .number(file)
+                .number(last)
+                .number(millis)
+                .number(lastUnit);
+        if (image != null) {
+            to.number(image.root).number(image.hash).bytes(image.chunks);
+        }
+        records.forEach(each -> to.number(each.position).number(each.type).bytes(each.data));
+        return new PackEntry(identity, mayHaveMessages, image == null ? PackEntry.EMPTY : image.classes, to.take());
+    }
+
+    static PackedObject decode(PackEntry entry) {
+        ByteBuffer from = entry.body().duplicate();
+        long number = PackBytes.number(from);
+        long floor = PackBytes.number(from);
+        long file = PackBytes.number(from);
+        long last = PackBytes.number(from);
+        long millis = PackBytes.number(from);
+        long lastUnit = PackBytes.number(from);
+        Image image = entry.classes().hasRemaining()
+                ? new Image(PackBytes.number(from), PackBytes.number(from), entry.classes(), PackBytes.slice(from))
+                : null;
+        List<Carried> records = new ArrayList<>();
+        while (from.hasRemaining()) {
+            records.add(new Carried(PackBytes.number(from), PackBytes.count(from), PackBytes.slice(from)));
+        }
+        return new PackedObject(
+                entry.identity(), number, floor, file, last, millis, lastUnit, image, records, entry.mayHaveMessages());
+    }
+}

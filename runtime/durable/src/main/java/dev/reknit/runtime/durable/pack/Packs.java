@@ -1,0 +1,113 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.Durability;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.journal.RecordType;
+import dev.reknit.runtime.store.SnapshotOutput;
+import dev.reknit.runtime.store.Store;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The packs that together replace the log of a store up to a position. The newest one names the others, so writing it
+ * switches from one set to the next atomically. Immutable.
+ *
+ * @param all newest first
+ */
+public record Packs(List<Pack> all, long position) {
+    /** Those of a store that was never compacted. */
+    public static final Packs NONE = new Packs(List.of(), 0);
+
+    /** Returns null if an object has no entry, or was removed. */
+    public @Nullable PackedObject find(Identity identity) {
+        PackEntry entry = entry(identity);
+        return entry == null ? null : entry.decode();
+    }
+
+    /** Returns the newest entry of an object, or null. */
+    public @Nullable PackEntry entry(Identity identity) {
+        for (Pack each : all) {
+            PackEntry entry = each.find(identity);
+            if (entry != null) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    /** Passes on all objects of intact blocks, in order. */
+    public void forEachIntact(Consumer<PackedObject> to) {
+        PackCursor cursor = new PackCursor(all, range -> {});
+        for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
+            if (!each.isTombstone()) {
+                to.accept(PackedObject.decode(each));
+            }
+        }
+    }
+
+    /** Passes on the objects with a name that may have pending outbox messages. Reads only their blocks. */
+    public void forEachWithMessages(String name, Consumer<Identity> to) {
+        for (Pack pack : all) {
+            PackIndex index = pack.index();
+            for (int i = Math.max(0, index.blockOf(new Identity(name, null)));
+                    i < index.blocks() && index.first(i).name().compareTo(name) <= 0;
+                    i++) {
+                PackBlock block = index.mayHaveMessages(i) ? pack.block(i) : new PackBlock(PackEntry.EMPTY);
+                for (PackEntry each = block.next(); each != null; each = block.next()) {
+                    if (each.mayHaveMessages() && each.identity().name().equals(name)) {
+                        to.accept(each.identity());
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns the objects that were live at the compaction. Later records refer to them by number alone. */
+    public Map<Long, Identity> names(Store store) {
+        if (all.isEmpty()) {
+            return Map.of();
+        }
+        return all.get(0).indexDamage() == null ? all.get(0).names() : rebuildNames(store);
+    }
+
+    /** Finds the names by reading the log and all packs. */
+    public Map<Long, Identity> rebuildNames(Store store) {
+        LogIndex later = new LogIndex();
+        store.read(Math.max(store.first(), position + 1), later);
+        Map<Long, Identity> names = new HashMap<>();
+        forEachIntact(each -> {
+            if (later.find(each.number()) != null) {
+                names.put(each.number(), each.identity());
+            }
+        });
+        return names;
+    }
+
+    /** Writes all entries, except for some, as one pack; {@code skipped} is as for a {@link PackCursor}. */
+    public void rewrite(
+            SnapshotOutput output,
+            Set<Identity> except,
+            Map<Long, Identity> names,
+            @Nullable Consumer<String> skipped) {
+        PackWriter writer = new PackWriter(
+                output, List.of(), all.stream().mapToLong(Pack::entries).sum());
+        PackCursor cursor = new PackCursor(all, skipped);
+        for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
+            if (!except.contains(each.identity())) {
+                writer.add(each);
+            }
+        }
+        writer.finish(names);
+    }
+
+    /** Appends the record that lets a later reader notice if the newest pack is missing; returns its position. */
+    public long announce(Store store) {
+        long newest = all.isEmpty() ? 0 : all.get(0).snapshot().number();
+        return store.append(RecordType.PACKS, to -> to.putLong(newest).putLong(position), Durability.SYNC);
+    }
+}

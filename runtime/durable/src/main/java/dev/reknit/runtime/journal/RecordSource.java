@@ -1,0 +1,18 @@
+package dev.reknit.runtime.journal;
+
+import dev.reknit.runtime.store.RecordReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log records of one object, wherever compaction has moved them.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public interface RecordSource {
+    /** Returns their index; null if there are none. */
+    @Nullable
+    LoggedObject logged();
+
+    /** Reads those after a position, in order. Records of other objects may be among them. */
+    void read(long after, RecordReader reader);
+}
