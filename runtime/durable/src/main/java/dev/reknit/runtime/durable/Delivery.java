@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class Delivery<T> {
     private static final long IDLE_MILLIS = 1_000;
 
-    /** Thousands of objects may pass through a process of a shared store in that time. */
-    private static final long SHARED_IDLE_MILLIS = 5;
+    /** Thousands of objects may pass through a process in that time. */
+    private static final long KEYED_IDLE_MILLIS = 5;
 
     private static final long LONGEST_WAIT_SECONDS = 30;
     private static final long UNSETTLED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -63,7 +63,7 @@ public final class Delivery<T> {
         this.field = field;
         this.failures = outbox.failedAttempts();
         this.environment = owner.store().environment();
-        long idleMillis = owner.store().isOfOneObject() ? SHARED_IDLE_MILLIS : IDLE_MILLIS;
+        long idleMillis = owner.key() != null ? KEYED_IDLE_MILLIS : IDLE_MILLIS;
         this.thread = new ThreadPoolExecutor(
                 1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);

@@ -36,7 +36,8 @@ final class GrowingSegments {
     }
 
     private long resume() throws IOException {
-        LogRecovery recovery = new LogRecovery(folder, settings, secrets);
+        LogRecovery recovery =
+                new LogRecovery(folder, settings, secrets, new FolderAccess(folder, secrets), settings.segmentBytes());
         SegmentScan last = recovery.scan(List.copyOf(firsts), Reading.of(secrets));
         FileHeader header = Objects.requireNonNull(last.header());
         written = last.next() - 1;
@@ -45,7 +46,7 @@ final class GrowingSegments {
         } else if (header.version() == FileHeader.VERSION
                 && header.key().equals(secrets.currentId())
                 && header.extent() <= SMALLEST << DOUBLINGS) {
-            current = new Segment(header, folder.open(last.name()), last.end(), secrets.cipher(header));
+            current = new Segment(header, folder.open(last.name()), last.end(), secrets.cipher(header), last.offsets());
         }
         return header.id();
     }
@@ -94,7 +95,7 @@ final class GrowingSegments {
         file.write(0, header.bytes());
         folder.rename(Segments.UNBORN, header.file());
         firsts.add(header.number());
-        return new Segment(header, file, FileHeader.BYTES, secrets.cipher(header));
+        return new Segment(header, file, FileHeader.BYTES, secrets.cipher(header), new SegmentOffsets(header.number()));
     }
 
     void read(long last, Reading reading) {

@@ -26,8 +26,11 @@ public final class LogCheckpoint {
             case LOG_SIZE, LEFT_ALONE, RELEASED, SHUTDOWN -> true;
             case EVERY, INTERVAL, EVENT, ASKED -> durable.origin().isObtainedByKey();
         };
-        boolean isHandedOver = reason == CheckpointReason.SHUTDOWN && durable.origin().handover() != null && durable.effects() != null;
-return isImplicit && !needed && (isPacked(durable) || isHandedOver)
+        boolean isHandedOver =
+                reason == CheckpointReason.SHUTDOWN && durable.origin().handover() != null && durable.effects() != null;
+        return isImplicit
+                && !needed
+                && (isPacked(durable) || isHandedOver)
                 && durable.store().store().failure() == null;
     }
 

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.durable.compaction;
 
-import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.Outbox;
+import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.CheckpointStamp;
 import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
@@ -116,9 +116,10 @@ public final class ObjectCompaction {
     private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
         PackedObject.Image base = file != null || previous == null ? null : previous.image();
         chain.forEach(each -> source.read(each, (type, bytes) -> {
-if (type != ReplicaCheckpoints.CALL) { // The first change after the calls of a cluster is a whole state.
-merge.record(type, bytes);
-}}));
+            if (type != ReplicaCheckpoints.CALL) { // The first change after the calls of a cluster is a whole state.
+                merge.record(type, bytes);
+            }
+        }));
         if (base != null) {
             base.forEach(merge::record);
         }

@@ -194,8 +194,7 @@ public final class DurableStore implements Viewed {
             if (shared == null) { // Loading and releasing an object write nothing.
                 failureHistory.begin(store);
             }
-            
-            
+
             if (contents.finder().isAny()) {
                 long unused = contents.leases().current().announce(store);
             }

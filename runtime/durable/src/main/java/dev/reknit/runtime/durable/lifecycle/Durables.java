@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import java.util.Objects;
 import dev.reknit.Recover;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
@@ -22,10 +21,8 @@ import dev.reknit.runtime.store.Stores;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +55,10 @@ public final class Durables {
 
     public static Durables of(Environment environment) {
         return environment.part(Durables.class, Durables::new);
+    }
+
+    Environment environment() {
+        return environment;
     }
 
     /**
@@ -327,19 +328,21 @@ public final class Durables {
         }
     }
 
-/** Returns the keys of all saved objects of a class. */
-public SortedSet<String> keys(DurableClass type) {
-ReplicatedStore replicated = replicated(type);
-if (replicated == null) {
-return new TreeSet<>(keys(type, null, Integer.MAX_VALUE));
-}
-SortedSet<String> keys = new TreeSet<>();
-for (var each : replicated.objects()) {
-if (each.key() != null && (each.name().equals(type.name()) || type.formerNames().contains(each.name()))) {
-keys.add(each.key());
-}}
-return keys;
-}
+    /** Returns the keys of all saved objects of a class. */
+    public SortedSet<String> keys(DurableClass type) {
+        ReplicatedStore replicated = replicated(type);
+        if (replicated == null) {
+            return new TreeSet<>(keys(type, null, Integer.MAX_VALUE));
+        }
+        SortedSet<String> keys = new TreeSet<>();
+        for (var each : replicated.objects()) {
+            if (each.key() != null
+                    && (each.name().equals(type.name()) || type.formerNames().contains(each.name()))) {
+                keys.add(each.key());
+            }
+        }
+        return keys;
+    }
 
     /** Returns the first keys after one, or from the beginning for null. */
     public List<String> keys(DurableClass type, @Nullable String after, int limit) {
@@ -352,9 +355,10 @@ return keys;
             return all.keys(type, after, limit);
         }
         StoreIndex index = ownStore(type).contents();
-return type.identities(after).stream()
-.flatMap(from -> index.after(from, limit, each -> each.name().equals(from.name())).stream())
-.map(each -> Objects.requireNonNull(each.key())).sorted().distinct().limit(limit).toList();
+        return StoreIndex.keys(
+                type.identities(after),
+                limit,
+                from -> index.after(from, limit, each -> each.name().equals(from.name())));
     }
 
     /** Returns whether the store has a state of an object. */
@@ -377,17 +381,17 @@ return type.identities(after).stream()
             return replicated.remove(List.of(SharedObjects.member(identity)), false);
         }
         if (shared(type) == null) {
-return new Removal(ownStore(type), type.identities(identity.key())).run();
-}
-boolean existed = exists(type, identity);
+            return new Removal(ownStore(type), type.identities(identity.key())).run();
+        }
+        boolean existed = exists(type, identity);
         delete(type, Collections.singletonList(identity.key()));
         return existed;
     }
 
-/** Returns the store of a class that is neither shared nor replicated. */
-DurableStore ownStore(DurableClass type) {
-return store(type.store(), type.type().getClassLoader());
-}
+    /** Returns the store of a class that is neither shared nor replicated. */
+    DurableStore ownStore(DurableClass type) {
+        return store(type.store(), type.type().getClassLoader());
+    }
 
     /** Returns null unless objects of a class were requested by key. */
     public @Nullable KeyedObjects keyedIfUsed(Class<?> type) {
@@ -400,8 +404,6 @@ return store(type.store(), type.type().getClassLoader());
         ReplicatedStore replicated = replicated(type);
         return keyed.computeIfAbsent(type.type(), any -> new KeyedObjects(this, type, cache, replicated));
     }
-
-
 
     /**
      * Deletes objects of a class for good.
@@ -455,6 +457,7 @@ return store(type.store(), type.type().getClassLoader());
     }
 
     private void close() {
+        keyed.values().forEach(KeyedObjects::close);
         shared.values().forEach(SharedObjects::close);
         List<DurableStore> closing;
         synchronized (this) {

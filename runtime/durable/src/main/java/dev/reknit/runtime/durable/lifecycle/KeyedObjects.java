@@ -8,6 +8,7 @@ import java.lang.reflect.Constructor;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ public final class KeyedObjects {
     private final Map<Object, ObjectCache.Entry> cached = new ConcurrentHashMap<>();
 
     private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
+    private final AtomicReference<@Nullable OutboxSweep> sweep = new AtomicReference<>();
     private volatile @Nullable Function<Object, ?> registered;
 
     KeyedObjects(Durables durables, DurableClass type, ObjectCache cache, @Nullable ReplicatedStore replicated) {
@@ -43,7 +45,7 @@ public final class KeyedObjects {
     /** Sets the factory for callers that pass none. */
     public void register(Function<Object, ?> factory) {
         registered = factory;
-        deliverShared(factory);
+        deliverPassive(factory);
     }
 
     boolean hasFactory() {
@@ -120,7 +122,7 @@ public final class KeyedObjects {
             Object key,
             @Nullable Function<Object, ?> factory,
             boolean creates) {
-        deliverShared(factory);
+        deliverPassive(factory);
         DurableObject alive = reacquired(identity);
         if (alive == null && !creates && !durables.exists(type, identity)) {
             return null;
@@ -152,10 +154,29 @@ public final class KeyedObjects {
                 : Handover.whileHere(handover.self(), () -> durables.find(type.store(), identity));
     }
 
-    private void deliverShared(@Nullable Function<Object, ?> factory) {
-        SharedObjects shared = type.outboxes().isEmpty() ? null : durables.shared(type);
-        if (shared != null) {
-            shared.deliverPassive(type, key -> get(typed(key), registered != null ? null : factory, false));
+    /** Starts delivering the outbox messages of passive objects, as soon as it is known how to construct them. */
+    private void deliverPassive(@Nullable Function<Object, ?> factory) {
+        if (replicated != null
+                || type.outboxes().isEmpty()
+                || sweep.get() != null
+                || (factory == null && constructor == null)) {
+            return;
+        }
+        SharedObjects shared = durables.shared(type);
+        OutboxSweep own = new OutboxSweep(
+                shared != null ? shared : new PassiveOutboxes(durables.ownStore(type)),
+                durables.environment(),
+                type,
+                key -> get(typed(key), registered != null ? null : factory, false));
+        if (sweep.compareAndSet(null, own)) {
+            own.start();
+        }
+    }
+
+    void close() {
+        OutboxSweep running = sweep.get();
+        if (running != null) {
+            running.stop();
         }
     }
 

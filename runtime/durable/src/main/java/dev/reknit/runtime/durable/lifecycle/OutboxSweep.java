@@ -2,19 +2,21 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the objects of one class that have outbox messages and no process, such as those of a process that has crashed.
+ * Loads the passive objects of one class that have outbox messages, such as those of a process that has crashed.
  * Loading starts their delivery. Its rounds follow each other.
  */
 final class OutboxSweep {
@@ -25,7 +27,9 @@ final class OutboxSweep {
     /** Bounds the heap while a receiver is down, since an object with messages stays in memory. */
     private static final int MAX_DELIVERING = 1_000;
 
-    private final SharedObjects shared;
+    private final Source source;
+    private final Environment environment;
+    private final Set<Class<?>> reported = new HashSet<>();
     private final DurableClass type;
     private final Function<String, @Nullable Object> load;
     private final List<DurableObject> delivering = new ArrayList<>();
@@ -34,8 +38,20 @@ final class OutboxSweep {
     /** Guarded by this. */
     private @Nullable Cancellable timer;
 
-    OutboxSweep(SharedObjects shared, DurableClass type, Function<String, @Nullable Object> load) {
-        this.shared = shared;
+    private volatile boolean stopped;
+
+    /** The store that is searched. */
+    interface Source {
+        /** Returns the first keys after one whose objects may have messages. */
+        List<String> undelivered(DurableClass type, @Nullable String after, int limit);
+
+        /** Returns whether other processes may leave more messages, so that the search has to be repeated. */
+        boolean hasOtherWriters();
+    }
+
+    OutboxSweep(Source source, Environment environment, DurableClass type, Function<String, @Nullable Object> load) {
+        this.source = source;
+        this.environment = environment;
         this.type = type;
         this.load = load;
     }
@@ -45,18 +61,18 @@ final class OutboxSweep {
                 .anyMatch(each -> type.outbox(object, each).size() > 0);
     }
 
-    OutboxSweep start() {
+    void start() {
         schedule(0);
-        return this;
     }
 
     private synchronized void schedule(long nanos) {
-        if (!shared.isClosed()) {
-            timer = shared.environment().scheduler().schedule(nanos, this::run);
+        if (!stopped) {
+            timer = environment.scheduler().schedule(nanos, this::run);
         }
     }
 
     synchronized void stop() {
+        stopped = true;
         if (timer != null) {
             timer.cancel();
         }
@@ -64,18 +80,25 @@ final class OutboxSweep {
 
     private void run() {
         boolean more = false;
-        try (Environment.Binding here = shared.environment().bind()) {
+        boolean repeats = true;
+        try (Environment.Binding here = environment.bind()) {
             delivering.removeIf(this::isDone);
             if (delivering.size() < MAX_DELIVERING) {
-                List<String> keys = shared.undelivered(type, after, PAGE);
+                boolean hasOtherWriters = source.hasOtherWriters();
+                List<String> keys = source.undelivered(type, after, PAGE);
                 keys.forEach(this::load);
                 more = keys.size() == PAGE;
                 after = more ? keys.get(PAGE - 1) : null;
+                repeats = more || hasOtherWriters;
             }
         } catch (StoreException unavailable) {
             // The store reports its outage.
         } finally {
-            schedule(more ? PAGE_PAUSE_NANOS : PAUSE_NANOS);
+            if (repeats) {
+                schedule(more ? PAGE_PAUSE_NANOS : PAUSE_NANOS);
+            } else {
+                delivering.clear();
+            }
         }
     }
 
@@ -87,22 +110,15 @@ final class OutboxSweep {
     /** Synchronized, so that no load follows {@link #stop}, which would open the store again. */
     private synchronized void load(String key) {
         try {
-            Object object = shared.isClosed() ? null : load.apply(key);
+            Object object = stopped ? null : load.apply(key);
             if (object != null) {
                 delivering.add(Objects.requireNonNull(DurableObject.of(object)));
             }
         } catch (StoreLockedException takenMeanwhile) {
             // Its holder delivers the messages.
         } catch (RuntimeException failure) {
-            if (!shared.isClosed() && shared.subjects().add(List.of(this, failure.getClass()))) {
-                shared.environment()
-                        .publish(new StoreEvent.Undelivered(
-                                new Identity(type.name(), key).toString(),
-                                shared.toString(),
-                                String.join(", ", type.outboxes().keySet()),
-                                1,
-                                PAUSE_NANOS,
-                                failure));
+            if (reported.add(failure.getClass())) {
+                environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(source, new Identity(type.name(), key), failure));
             }
         }
     }

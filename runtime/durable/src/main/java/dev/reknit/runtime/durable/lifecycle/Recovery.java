@@ -1,12 +1,10 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import dev.reknit.OnDivergence;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
@@ -26,7 +24,9 @@ import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -194,7 +194,7 @@ public final class Recovery implements ReplayListener {
                     null);
         }
         clusterCalls.clear();
-PackedObject.Image image = packed == null ? null : packed.image();
+        PackedObject.Image image = packed == null ? null : packed.image();
         if (packed != null && image != null) {
             restart();
             image.forEach(this::decode);
@@ -217,14 +217,15 @@ PackedObject.Image image = packed == null ? null : packed.image();
         Objects.requireNonNull(decoding).record(type, record);
     }
 
-private void decodeFromFile(int type, byte[] record) {
-    if (type == ReplicaCheckpoints.CALL) {
-        long millis = ByteBuffer.wrap(record).getLong();
-        clusterCalls.add(new ReplicatedStore.TimedCall(0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));
-    } else {
-        decode(type, record);
+    private void decodeFromFile(int type, byte[] record) {
+        if (type == ReplicaCheckpoints.CALL) {
+            long millis = ByteBuffer.wrap(record).getLong();
+            clusterCalls.add(
+                    new ReplicatedStore.TimedCall(0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));
+        } else {
+            decode(type, record);
+        }
     }
-}
 
     private LoggedCheckpoints readLog(ObjectSource source, long after) {
         LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), after, this::restart, this::decode);
@@ -248,7 +249,8 @@ private void decodeFromFile(int type, byte[] record) {
     }
 
     private boolean fill(ObjectSource source, StoredCheckpoint generation) {
-        clusterCalls.clear();restart();
+        clusterCalls.clear();
+        restart();
         List<StoredCheckpoint> chain = source.chain(generation);
         if (chain == null) {
             return false;
@@ -298,7 +300,7 @@ private void decodeFromFile(int type, byte[] record) {
         hash = newest.isAny() ? newest.hash() : baseHash;
         redone = newest.calls();
         durable.unsaved().volume().add(newest.calls(), newest.bytes());
-durable.unsaved().volume().image(newest.wholeBytes());
+        durable.unsaved().volume().image(newest.wholeBytes());
         if (!clusterCalls.isEmpty()) {
             replayClusterCalls(newest);
         } else if (decoding.know(durable.unsaved().table())
@@ -358,7 +360,10 @@ durable.unsaved().volume().image(newest.wholeBytes());
             durable.store().meters().recovered(nanos);
         }
         // Loading by key is routine, and may happen for every request.
-if (any && !durable.origin().isObtainedByKey() && !Activation.isMovable(durable.identity()) && environment.wants(RecoveryEvent.Done.class)) {
+        if (any
+                && !durable.origin().isObtainedByKey()
+                && !Activation.isMovable(durable.identity())
+                && environment.wants(RecoveryEvent.Done.class)) {
             environment.publish(new RecoveryEvent.Done(
                     durable.toString(),
                     store.toString(),

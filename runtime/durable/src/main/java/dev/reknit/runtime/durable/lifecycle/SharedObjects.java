@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * The objects that this process has of one shared store. Each has a {@link DurableStore} of its own, from its acquisition
  * until it is released, handed over or collected. They share threads, meters and one view. Thread-safe.
  */
-public final class SharedObjects implements Viewed {
+public final class SharedObjects implements Viewed, OutboxSweep.Source {
     private static final int THREADS = 16;
     private static final Cleaner COLLECTED = Cleaner.create(task -> IoThread.create("reknit-shared-objects", task));
 
@@ -54,7 +54,6 @@ public final class SharedObjects implements Viewed {
     private final Map<Class<?>, String> reflected = new ConcurrentHashMap<>();
     private final Map<Identity, Held> held = new ConcurrentHashMap<>();
     private final HandoverDeadlocks deadlocks = new HandoverDeadlocks();
-    private final Map<Class<?>, OutboxSweep> sweeps = new ConcurrentHashMap<>();
 
     /** Held while an object is acquired or released, and taken after the object's own lock. */
     private final Cache<Identity, ReentrantLock> locks =
@@ -294,7 +293,8 @@ public final class SharedObjects implements Viewed {
         return page(type, each -> store.keys(each, after, limit), limit);
     }
 
-    List<String> undelivered(DurableClass type, @Nullable String after, int limit) {
+    @Override
+    public List<String> undelivered(DurableClass type, @Nullable String after, int limit) {
         return page(type, each -> store.undelivered(each, after, limit), limit);
     }
 
@@ -312,9 +312,9 @@ public final class SharedObjects implements Viewed {
         return Stream.concat(Stream.of(type.name()), type.formerNames().stream());
     }
 
-    /** Delivers the messages of a class's passive objects from now on, which a function loads by their keys. */
-    void deliverPassive(DurableClass type, Function<String, @Nullable Object> load) {
-        sweeps.computeIfAbsent(type.type(), any -> new OutboxSweep(this, type, load).start());
+    @Override
+    public boolean hasOtherWriters() {
+        return true;
     }
 
     @Override
@@ -379,7 +379,6 @@ public final class SharedObjects implements Viewed {
     /** Saves and releases all objects, before the store is closed. */
     void close() {
         closed = true;
-        sweeps.values().forEach(OutboxSweep::stop);
         environment.states().removeNamed(name, SharedObjects.class, this);
         store.beginClosing();
         held.keySet().forEach(this::release);

@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
@@ -191,10 +192,7 @@ public final class StoreIndex {
     /** Returns the first saved objects after one, in order, up to the first that is not wanted. */
     public List<Identity> after(Identity previous, int limit, Predicate<Identity> wanted) {
         try (PackLeases.Lease lease = leases.acquire()) {
-            NavigableSet<Identity> found = new TreeSet<>(Identity.ORDER);
-            log.after(previous.inLog(), limit).forEach(each -> found.add(Identity.of(each)));
-            found.addAll(files.owners());
-            found.addAll(directory.all().keySet());
+            NavigableSet<Identity> found = outsidePacks(previous, limit);
             PackCursor cursor = new PackCursor(lease.packs().all()).seek(previous);
             int count = 0;
             for (PackEntry each = cursor.next();
@@ -212,6 +210,38 @@ public final class StoreIndex {
                     .limit(limit)
                     .toList();
         }
+    }
+
+    /** Returns the first objects of the same name after one that may have pending outbox messages. */
+    List<Identity> withMessages(Identity previous, int limit) {
+        try (PackLeases.Lease lease = leases.acquire()) {
+            NavigableSet<Identity> found = outsidePacks(previous, limit);
+            found.addAll(lease.packs().withMessages(previous, limit));
+            return found.tailSet(previous, false).stream()
+                    .takeWhile(each -> each.name().equals(previous.name()))
+                    .limit(limit)
+                    .toList();
+        }
+    }
+
+    private NavigableSet<Identity> outsidePacks(Identity previous, int limit) {
+        NavigableSet<Identity> found = new TreeSet<>(Identity.ORDER);
+        log.after(previous.inLog(), limit).forEach(each -> found.add(Identity.of(each)));
+        found.addAll(files.owners());
+        found.addAll(directory.all().keySet());
+        return found;
+    }
+
+    /** Merges the pages of the present and former names of a class into one page of keys. */
+    static List<String> keys(List<Identity> previous, int limit, Function<Identity, List<Identity>> pages) {
+        return previous.stream()
+                .map(pages)
+                .flatMap(List::stream)
+                .map(each -> Objects.requireNonNull(each.key()))
+                .sorted()
+                .distinct()
+                .limit(limit)
+                .toList();
     }
 
     /** Returns the names of the classes that have saved objects. */

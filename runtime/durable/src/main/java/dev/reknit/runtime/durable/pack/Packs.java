@@ -6,9 +6,11 @@ import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.SnapshotOutput;
 import dev.reknit.runtime.store.Store;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,19 +52,31 @@ public record Packs(List<Pack> all, long position) {
         }
     }
 
-    /** Passes on the objects with a name that may have pending outbox messages. Reads only their blocks. */
-    public void forEachWithMessages(String name, Consumer<Identity> to) {
+    /** Returns objects of the same name after one that may have outbox messages: the first ones of each pack. */
+    public List<Identity> withMessages(Identity previous, int limit) {
+        List<Identity> found = new ArrayList<>();
         for (Pack pack : all) {
             PackIndex index = pack.index();
-            for (int i = Math.max(0, index.blockOf(new Identity(name, null)));
-                    i < index.blocks() && index.first(i).name().compareTo(name) <= 0;
+            int end = found.size() + limit;
+            for (int i = Math.max(0, index.blockOf(previous));
+                    i < index.blocks()
+                            && found.size() < end
+                            && index.first(i).name().compareTo(previous.name()) <= 0;
                     i++) {
-                PackBlock block = index.mayHaveMessages(i) ? pack.block(i) : new PackBlock(PackEntry.EMPTY);
-                for (PackEntry each = block.next(); each != null; each = block.next()) {
-                    if (each.mayHaveMessages() && each.identity().name().equals(name)) {
-                        to.accept(each.identity());
-                    }
+                if (index.mayHaveMessages(i)) {
+                    addWithMessages(pack.block(i), previous, found);
                 }
+            }
+        }
+        return found;
+    }
+
+    private void addWithMessages(PackBlock block, Identity previous, List<Identity> to) {
+        for (PackEntry each = block.next(); each != null; each = block.next()) {
+            if (each.mayHaveMessages()
+                    && Identity.ORDER.compare(each.identity(), previous) > 0
+                    && Objects.requireNonNull(entry(each.identity())).mayHaveMessages()) {
+                to.add(each.identity());
             }
         }
     }
