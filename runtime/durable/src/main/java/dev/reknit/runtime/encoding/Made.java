@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /** The slots of objects that were made and whose fields and contents are still to be read, first come, first served. */
 final class Made {
-    private int[] slots = new int[64];
+    private int[] slots = new int[8];
     private int first;
     private int last;
 

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /** Numbers, first come, first served. Mostly each is one more than that before it, so they are kept as runs. */
 final class NumberQueue {
     /** For each run its next number, and the one behind its last. */
-    private long[] runs = new long[16];
+    private long[] runs = new long[2];
 
     private int first;
     private int end;

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A set of numbers that are 1 or more: a bit for each, in pages that are there where one of theirs is. Not safe for use by several threads. */
 final class NumberSet {
-    private static final int PAGE_BITS = 12;
+    private static final int PAGE_BITS = 10;
     private static final int LONGS = 1 << PAGE_BITS - 6;
     private static final int IN_PAGE = (1 << PAGE_BITS) - 1;
 
-    private long[] @Nullable [] pages = new long[16] @Nullable [];
+    private long[] @Nullable [] pages = new long[1] @Nullable [];
 
     boolean has(long number) {
         long at = number >>> PAGE_BITS;

@@ -15,7 +15,7 @@ final class ObjectQueue {
     private static final int PAGE = 1 << PAGE_BITS;
 
     /** The first page begins so small, and is doubled. */
-    private static final int FEWEST = 16;
+    private static final int FEWEST = 4;
 
     private final NumberQueue numbers = new NumberQueue();
     private @Nullable Object[][] objects = {new @Nullable Object[FEWEST]};

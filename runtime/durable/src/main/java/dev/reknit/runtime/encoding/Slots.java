@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * found faster, but in a state that has lived long there are many rows, and where two of them meet, each search goes through a whole one.
  */
 final class Slots {
-    private static final int FEWEST_BITS = 8;
+    private static final int FEWEST_BITS = 4;
+    private static final int FEWEST = 1 << (FEWEST_BITS - 1);
     private static final int ROW_BITS = 3;
     private static final int IN_ROW = (1 << ROW_BITS) - 1;
 
@@ -21,22 +22,22 @@ final class Slots {
     /** What takes a row's hash to its place among the rows of the table. */
     private int shift = Long.SIZE - FEWEST_BITS + ROW_BITS;
 
-    private long[] numbers = new long[128];
+    private long[] numbers = new long[FEWEST];
     private int count;
 
     /** Where the record is: which part, and the place in it of what comes next: the fields, and when it is made, the other fields. */
-    int[] parts = new int[128];
+    int[] parts = new int[FEWEST];
 
-    int[] places = new int[128];
+    int[] places = new int[FEWEST];
 
     /** Where the record's fields begin, for ever. */
-    int[] starts = new int[128];
+    int[] starts = new int[FEWEST];
 
-    int[] ends = new int[128];
-    int[] classes = new int[128];
+    int[] ends = new int[FEWEST];
+    int[] classes = new int[FEWEST];
 
     @Nullable
-    Object[] objects = new @Nullable Object[128];
+    Object[] objects = new @Nullable Object[FEWEST];
 
     void clear() {
         Arrays.fill(table, 0);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StateTypes {
-    private final Map<String, Class<?>> byName = new ConcurrentHashMap<>();
+    private final Map<String, Class<?>> byName;
     private final @Nullable ClassLoader loader;
 
     private final StateOwners owners;
@@ -25,7 +25,9 @@ public final class StateTypes {
     /** The classes that were given by name. */
     private final List<Class<?>> declared;
 
-    private StateTypes(@Nullable ClassLoader loader, StateOwners owners, List<Class<?>> declared) {
+    private StateTypes(
+            @Nullable ClassLoader loader, StateOwners owners, List<Class<?>> declared, Map<String, Class<?>> byName) {
+        this.byName = byName;
         this.declared = declared;
         this.loader = loader;
         this.owners = owners;
@@ -55,10 +57,15 @@ public final class StateTypes {
                 continue; // It is missed when there is an object of it.
             }
         }
-        StateTypes types = new StateTypes(loader, owners, List.copyOf(named));
+        StateTypes types = new StateTypes(loader, owners, List.copyOf(named), new ConcurrentHashMap<>());
         DeclaredTypes.from(named).forEach(types::add);
         named.forEach(types::add);
         return types;
+    }
+
+    /** Returns the same classes for the state of another object, without resolving them again. */
+    public StateTypes with(StateOwners otherOwners) {
+        return new StateTypes(loader, otherOwners, declared, byName);
     }
 
     private void add(Class<?> type) {

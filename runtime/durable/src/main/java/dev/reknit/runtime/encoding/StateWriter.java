@@ -22,7 +22,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     private final ClassTable classes;
     private final Numbers numbers;
     private final ObjectQueue queue = new ObjectQueue();
-    private byte[] bytes = new byte[256];
+    private byte[] bytes = new byte[64];
     private int at;
 
     /** How many references were put since the last object was begun; tells the field of what is refused. */

@@ -40,6 +40,9 @@ final class FolderAccess implements DirectAccess {
         private volatile @Nullable SegmentOffsets offsets;
         private boolean closed;
 
+        /** For a segment, the bytes of all earlier ones since the store was opened. */
+        private long bytesBefore;
+
         Source(FileHeader.Kind kind, long number, @Nullable SegmentOffsets offsets) {
             this.kind = kind;
             this.number = number;
@@ -54,9 +57,9 @@ final class FolderAccess implements DirectAccess {
         }
 
         /** Does no I/O, since the log's writer calls it. */
-        long bytesFrom(long position) {
+        long bytesUpTo(long position) {
             SegmentOffsets known = offsets;
-            return known == null ? 0 : known.ceiling(Long.MAX_VALUE) - known.floor(position);
+            return bytesBefore + (known == null ? 0 : known.floor(position));
         }
 
         RecordCursor take() throws IOException {
@@ -96,7 +99,14 @@ final class FolderAccess implements DirectAccess {
 
     /** Adds a segment; without offsets, its first reader scans it. */
     void addSegment(long first, @Nullable SegmentOffsets offsets) {
-        close(segments.put(first, new Source(FileHeader.Kind.SEGMENT, first, offsets)));
+        Source added = new Source(FileHeader.Kind.SEGMENT, first, offsets);
+        Map.Entry<Long, Source> floor = segments.floorEntry(first);
+        if (floor != null) {
+            added.bytesBefore = floor.getKey() == first
+                    ? floor.getValue().bytesBefore
+                    : floor.getValue().bytesUpTo(Long.MAX_VALUE);
+        }
+        close(segments.put(first, added));
     }
 
     void segmentBegun(long first, SegmentOffsets offsets) {
@@ -238,12 +248,9 @@ final class FolderAccess implements DirectAccess {
 
     @Override
     public long logBytesFrom(long position) {
-        long bytes = 0;
-        for (Source each : segments.tailMap(Objects.requireNonNullElse(segments.floorKey(position), 0L))
-                .values()) {
-            bytes += each.bytesFrom(position);
-        }
-        return bytes;
+        Map.Entry<Long, Source> from = Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
+        return segments.lastEntry().getValue().bytesUpTo(Long.MAX_VALUE)
+                - from.getValue().bytesUpTo(position);
     }
 
     @Override

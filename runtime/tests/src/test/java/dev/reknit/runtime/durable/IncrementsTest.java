@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.CheckpointEvent;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Rare courses of events that were wrong once; each test says what was. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -216,8 +220,8 @@ class IncrementsTest {
 
     /** The changed keys of one map are one record, however long: beyond 64 MiB no checkpoint can be written any more. */
     @Test
-    void manyChangedKeysWithLongValues_canBeSaved() {
-        try (World ignored = new World(disk)) {
+    void manyChangedKeysWithLongValues_canBeSaved(@TempDir Path folder) {
+        try (World ignored = new World(FolderStore.open(folder, FolderStoreSettings.DEFAULTS))) {
             Shelf shelf = new Shelf("s");
             shelf.within(() -> fillLong(shelf, "a"));
             Checkpoints.checkpoint(shelf);

@@ -59,7 +59,11 @@ final class Activation {
         CURRENT.set(this);
         try {
             AtomicReference<@Nullable Object> constructed = new AtomicReference<>();
-            UndoLog.apart(() -> constructed.set(construction.get()));
+            if (UndoLog.current() == null) {
+                constructed.set(construction.get());
+            } else {
+                UndoLog.apart(() -> constructed.set(construction.get()));
+            }
             return Objects.requireNonNull(constructed.get(), () -> "The factory returned null for " + identity);
         } catch (RuntimeException failure) {
             if (winner == null) {

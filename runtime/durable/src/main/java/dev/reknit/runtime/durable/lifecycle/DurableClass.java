@@ -9,6 +9,7 @@ import dev.reknit.runtime.durable.Delivered;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.Outbox;
 import dev.reknit.runtime.durable.checkpoint.YoungDaly;
+import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.journal.JournaledMethods;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,13 @@ public record DurableClass(
     private static final String REFLECTS = "reknit$reflects";
 
     private static final String EFFECTS = "reknit$effects";
+
+    private static final ClassValue<AtomicReference<@Nullable StateTypes>> TYPES = new ClassValue<>() {
+        @Override
+        protected AtomicReference<@Nullable StateTypes> computeValue(Class<?> type) {
+            return new AtomicReference<>();
+        }
+    };
 
     /**
      * Reads them.
@@ -256,6 +265,17 @@ public record DurableClass(
                 .toList();
     }
 
+    /** Resolves {@link #classes} on first use, because that initializes some of them. */
+    StateTypes types() {
+        AtomicReference<@Nullable StateTypes> cached = TYPES.get(type);
+        StateTypes types = cached.get();
+        if (types == null) {
+            types = StateTypes.of(type.getClassLoader(), classes);
+            cached.set(types);
+        }
+        return types;
+    }
+
     /** A key as the store has it. */
     public String text(Object value) {
         return checked(value instanceof Enum<?> constant ? constant.name() : value.toString());
@@ -263,7 +283,11 @@ public record DurableClass(
 
     /** In the store it is UTF-8, where half a character would become another one. */
     private String checked(String text) {
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+        boolean hasSurrogate = false;
+        for (int i = 0; i < text.length(); i++) {
+            hasSurrogate |= Character.isSurrogate(text.charAt(i));
+        }
+        if (hasSurrogate && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
             throw new IllegalStateException("the @Key of a new " + type.getName() + " contains an unpaired surrogate: "
                     + text + "; allowed: a string that can be encoded as UTF-8");
         }

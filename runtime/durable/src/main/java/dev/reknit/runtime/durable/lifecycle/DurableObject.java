@@ -173,9 +173,7 @@ public final class DurableObject implements JournalOwner {
         this.measures = new Measures(store.meters());
         this.earlyReads = new EarlyReads(this, store.store());
         this.journal = new Journal(store.store(), store.index(), identity.name(), identity.key(), type.methods());
-        this.types = known != null
-                ? known
-                : StateTypes.of(type.type().getClassLoader(), type.classes(), new References(this));
+        this.types = known != null ? known : type.types().with(new References(this));
         this.triggers = new Triggers(this, store.environment());
         this.unsaved = new UnsavedState(this);
         this.calls = known == null && type.logsEffects() ? new RedoJournal(this) : new CommandJournal(this);

@@ -1,0 +1,167 @@
+package dev.reknit.benchmarks.store;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Durability;
+import dev.reknit.Journaled;
+import dev.reknit.Key;
+import dev.reknit.runtime.Reknit;
+import dev.reknit.runtime.durable.Checkpoints;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Loads, changes and fsyncs random carts among many, in Reknit and SQLite by turns, and prints the rates. */
+public final class KeyedObjectsRun {
+    private static final int ROUNDS = 5;
+    private static final long TURN_SECONDS = 4;
+
+    private KeyedObjectsRun() {}
+
+    @Checkpointed
+    static final class Cart {
+        @Key
+        private final String user;
+
+        private String article = "";
+        private long count;
+
+        Cart(String user) {
+            this.user = user;
+        }
+
+        @Journaled(durability = Durability.ASYNC)
+        void create() {
+            article = "tea";
+        }
+
+        @Journaled
+        void add() {
+            count++;
+        }
+    }
+
+    /** The carts as rows. Writers take turns, since SQLite has one at a time. */
+    private static final class Rows {
+        private final Lock turn = new ReentrantLock();
+        private final PreparedStatement select;
+        private final PreparedStatement update;
+
+        Rows(Connection connection, int carts) throws SQLException {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("PRAGMA journal_mode = WAL");
+                statement.execute("PRAGMA synchronous = FULL");
+                statement.execute(
+                        "CREATE TABLE cart (user TEXT PRIMARY KEY, article TEXT, count INTEGER) WITHOUT ROWID");
+                statement.execute("WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n LIMIT " + carts
+                        + ") INSERT INTO cart SELECT 'user' || i, 'tea', 0 FROM n");
+            }
+            select = connection.prepareStatement("SELECT article, count FROM cart WHERE user = ?");
+            update = connection.prepareStatement("UPDATE cart SET count = ? WHERE user = ?");
+        }
+
+        void add(String user) {
+            turn.lock();
+            try {
+                select.setString(1, user);
+                try (ResultSet row = select.executeQuery()) {
+                    row.next();
+                    update.setLong(1, row.getLong(2) + 1);
+                }
+                update.setString(2, user);
+                update.executeUpdate();
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+
+    /** Takes an empty directory and the number of carts. */
+    public static void main(String[] arguments) throws Exception {
+        Path folder = Path.of(arguments[0], "store");
+        int carts = Integer.parseInt(arguments[1]);
+        System.setProperty("reknit.store.default.folder", folder.toString());
+        for (int i = 0; i < carts; i++) {
+            Checkpoints.get(Cart.class, "user" + i).create();
+        }
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + Path.of(arguments[0], "carts.db"))) {
+            Rows rows = new Rows(connection, carts);
+            for (int threads : List.of(1, 16)) {
+                long[] reknit = new long[ROUNDS];
+                long[] sqlite = new long[ROUNDS];
+                for (int round = 0; round < ROUNDS; round++) {
+                    reknit[round] = rate(
+                            threads,
+                            carts,
+                            user -> Checkpoints.get(Cart.class, user).add());
+                    sqlite[round] = rate(threads, carts, rows::add);
+                }
+                Arrays.sort(reknit);
+                Arrays.sort(sqlite);
+                System.out.printf(
+                        "%d threads, requests per second: Reknit %s, SQLite %s%n",
+                        threads, Arrays.toString(reknit), Arrays.toString(sqlite));
+            }
+        }
+        reopen(folder, carts);
+    }
+
+    private static void reopen(Path folder, int carts) throws IOException {
+        Reknit.shutdown();
+        long start = System.nanoTime();
+        Checkpoints.get(Cart.class, "user0").add();
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+        System.gc();
+        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        try (Stream<Path> files = Files.list(folder)) {
+            long[] sizes = files.mapToLong(each -> each.toFile().length()).toArray();
+            System.out.printf(
+                    "opened in %d ms; whole heap: %d bytes per key; %d files, %d MiB%n",
+                    millis, heap / carts, sizes.length, Arrays.stream(sizes).sum() >> 20);
+        }
+    }
+
+    private static long rate(int threads, int carts, Consumer<String> request)
+            throws InterruptedException, ExecutionException {
+        long start = System.nanoTime();
+        Callable<Long> client = () -> {
+            long done = 0;
+            for (; System.nanoTime() - start < TimeUnit.SECONDS.toNanos(TURN_SECONDS); done++) {
+                request.accept("user" + ThreadLocalRandom.current().nextInt(carts));
+            }
+            return done;
+        };
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        try {
+            long requests = 0;
+            for (Future<Long> each : pool.invokeAll(Collections.nCopies(threads, client))) {
+                requests += each.get();
+            }
+            return requests * TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - start);
+        } finally {
+            pool.shutdown();
+        }
+    }
+}

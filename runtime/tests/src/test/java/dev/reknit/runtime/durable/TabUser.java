@@ -1,0 +1,35 @@
+package dev.reknit.runtime.durable;
+
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/** A process that creates, changes or reads many keyed objects, and prints each result. */
+final class TabUser {
+    static final int THREADS = 16;
+
+    private TabUser() {}
+
+    /** Takes {@code create}, {@code change} or {@code read}, the number of objects, and a seed. */
+    public static void main(String[] arguments) {
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
+        int objects = Integer.parseInt(arguments[1]);
+        if (arguments[0].equals("read")) {
+            IntStream.range(0, objects).forEach(key -> print(key, Tab.of(key).count()));
+            return;
+        }
+        SplittableRandom random = new SplittableRandom(Long.parseLong(arguments[2]));
+        for (int thread = 0; thread < THREADS; thread++) {
+            IntStream keys = arguments[0].equals("create")
+                    ? IntStream.iterate(thread, key -> key < objects, key -> key + THREADS)
+                    : random.split().ints(0, objects);
+            new Thread(() -> keys.forEach(key -> print(key, Tab.of(key).add()))).start();
+        }
+    }
+
+    private static void print(int key, long count) {
+        System.out.println("tab " + key + " " + count + " .");
+    }
+}
