@@ -290,7 +290,9 @@ class IncrementsTest {
     @Test
     void checkpointOfOneChange_afterARestart_hasThatChangeAlone() {
         try (World before = new World(disk)) {
-            fill(new Shelf("s"));
+            Shelf shelf = new Shelf("s");
+            fill(shelf);
+            Checkpoints.checkpoint(shelf);
         }
         try (World after = new World(disk)) {
             Shelf shelf = new Shelf("s");

@@ -31,7 +31,7 @@ class KeyedCostTest {
     void request_readsTheSameAmongTenTimesAsManyObjects(boolean isPacked) throws IOException {
         long few = bytesPerRequest(FEW, isPacked);
         long many = bytesPerRequest(10 * FEW, isPacked);
-        System.out.println("BYTES " + few + " " + many);
+
         assertThat(many).isBetween(few * 8 / 10, few * 12 / 10).isBetween(1L, 16_000L);
     }
 

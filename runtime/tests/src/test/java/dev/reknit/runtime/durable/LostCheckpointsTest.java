@@ -182,6 +182,7 @@ class LostCheckpointsTest {
             Stock anew = new Stock("lost");
             assertThat(anew.total()).isZero();
             anew.add("bolt", 1);
+            Checkpoints.checkpoint(anew);
             assertThat(new Stock("whole")).hasToString(then);
         }
         try (World world = new World(disk)) {

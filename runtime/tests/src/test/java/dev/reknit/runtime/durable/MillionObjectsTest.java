@@ -8,7 +8,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -42,8 +41,6 @@ class MillionObjectsTest {
                     .isGreaterThanOrEqualTo(calls);
             if (SLOW) { // A short run may be killed before any compaction has ended.
                 List<File> files = List.of(folder.toFile().listFiles());
-                System.out.println("DISK " + files.size() + " "
-                        + files.stream().mapToLong(File::length).sum() + " " + Instant.now());
                 assertThat(files).hasSizeLessThan(200);
                 assertThat(files.stream().mapToLong(File::length).sum()).isLessThan(2L * LOG_BYTES + 200L * OBJECTS);
             }
