@@ -29,7 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreRestore {
     private static final int CHUNK = 1 << 20;
+    private static final int MAX_NAMED = 10;
 
     private final BackupRepository backups;
     private final String source;
@@ -117,16 +118,15 @@ public final class StoreRestore {
             return all(all.get(all.size() - 1), target);
         }
         try (Archive archive = Archive.until(backups, source, moment, keys)) {
-            Timeline timeline = archive.timeline(null);
+            Timeline timeline = archive.timeline(null, null);
             UnfinishedRestore folder = copy(
                     StoreFiles.until(archive.state().history(), timeline.last(), needless(archive, timeline)), target);
-            // Not all checkpoints that were written after the backup are there, so the log is not to miss them.
-            StoreFiles.erase(
-                    folder,
-                    archive.from() + 1,
-                    keys,
-                    (position, type, data) ->
-                            type == RecordType.OBJECTS ? CheckpointDirectory.withoutCheckpoints(data) : null);
+            // The packs and some checkpoints written after the backup are not there, so the log is not to miss them.
+            StoreFiles.erase(folder, archive.from() + 1, keys, (position, type, data) -> switch (type) {
+                case RecordType.OBJECTS -> CheckpointDirectory.withoutCheckpoints(data);
+                case RecordType.PACKS -> ByteBuffer.allocate(0);
+                default -> null;
+            });
             folder.finish();
             return timeline.last();
         } catch (IOException e) {
@@ -226,7 +226,7 @@ public final class StoreRestore {
                                 + " unknown. If it has none, pass --alone");
             }
             try (Archive archive = joined != null ? joined : Archive.until(backups, source, moment, keys)) {
-                Timeline timeline = archive.timeline(joined == null ? null : there);
+                Timeline timeline = archive.timeline(joined == null ? null : there, null);
                 Identity identity = only(timeline, wanted, moment);
                 List<Recipe> recipes =
                         isNew || alone ? List.of(timeline.of(identity)) : timeline.withPartners(identity);
@@ -248,27 +248,37 @@ public final class StoreRestore {
                     "The object",
                     "the journal ends at position " + timeline.last() + ". Name an earlier one, or a time");
         }
-        List<Identity> all = timeline.objects().stream()
-                .map(ObjectHistory::identity)
-                .filter(each -> timeline.of(each).exists())
-                .toList();
-        List<Identity> fitting = all.stream().filter(wanted).toList();
+        List<Identity> fitting = existing(timeline, wanted).limit(2).toList();
         if (fitting.size() == 1) {
             return fitting.get(0);
         }
         throw Timeline.refused(
                 "The object",
                 (fitting.isEmpty()
-                        ? "it did not exist at that time. These did: " + some(all)
-                        : "name one of " + some(fitting)));
+                        ? "it did not exist at that time. These did: " + some(existing(timeline, any -> true))
+                        : "name one of " + some(existing(timeline, wanted))));
+    }
+
+    private static Stream<Identity> existing(Timeline timeline, Predicate<Identity> wanted) {
+        return timeline.identities(any -> true)
+                .filter(wanted.and(each -> timeline.of(each).exists()));
     }
 
     public static String some(List<Identity> objects) {
-        int most = 10;
-        String named = objects.stream().limit(most).map(Identity::toString).collect(Collectors.joining(", "));
-        return objects.isEmpty()
-                ? "none"
-                : objects.size() > most ? named + " and " + (objects.size() - most) + " more" : named;
+        return some(objects.stream());
+    }
+
+    private static String some(Stream<Identity> objects) {
+        List<String> named = new ArrayList<>();
+        long[] more = {0};
+        objects.forEachOrdered(each -> {
+            if (named.size() < MAX_NAMED) {
+                named.add(each.toString());
+            } else {
+                more[0]++;
+            }
+        });
+        return named.isEmpty() ? "none" : String.join(", ", named) + (more[0] > 0 ? " and " + more[0] + " more" : "");
     }
 
     private static StoreException failure(Folder target, IOException cause) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.restore.ObjectHistory;
 import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.restore.PastState;
@@ -8,6 +9,7 @@ import dev.reknit.runtime.durable.restore.Timeline;
 import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,10 +31,8 @@ public final class StoredStates {
     /** One pass over the log loads states whose files take about so many bytes. */
     private static final long BATCH_BYTES = 16 << 20;
 
-    private final Store store;
     private final Instant time;
     private final Timeline timeline;
-    private final Map<Identity, ObjectHistory> objects = new HashMap<>();
     private final long last;
 
     /**
@@ -63,10 +63,13 @@ public final class StoredStates {
      * @param position {@link Long#MAX_VALUE} to go by the time
      */
     public StoredStates(Store store, Instant time, long position) {
-        this.store = store;
+        this(store, time, position, null);
+    }
+
+    /** The same, but unless {@code only} is null, it takes memory for that object alone, and must read no other. */
+    public StoredStates(Store store, Instant time, long position, @Nullable Identity only) {
         this.time = time;
-        this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0);
-        timeline.objects().forEach(object -> object.names().forEach(name -> objects.put(name, object)));
+        this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);
         // A damaged log may end before the newest file. The highest position stands for undecided commits.
         this.last = timeline.last() < store.durable() ? timeline.last() : Math.min(position, Long.MAX_VALUE - 1);
     }
@@ -80,11 +83,9 @@ public final class StoredStates {
         Map<Identity, Recipe> batch = new LinkedHashMap<>();
         long bytes = 0;
         for (Identity each : identities) {
-            Recipe recipe = recipe(objects.computeIfAbsent(each, ObjectHistory::new));
+            Recipe recipe = recipe(each);
             batch.put(each, recipe);
-            bytes += recipe.files().stream()
-                    .mapToLong(file -> file.snapshot().bytes())
-                    .sum();
+            bytes += bytes(recipe);
             if (bytes > BATCH_BYTES) {
                 load(batch, to);
                 batch.clear();
@@ -96,25 +97,49 @@ public final class StoredStates {
         }
     }
 
-    /** Returns the objects that have a redo record whose base is missing, each with the position of that record. */
+    private static long bytes(Recipe recipe) {
+        long bytes = recipe.files().stream()
+                .mapToLong(file -> file.snapshot().bytes())
+                .sum();
+        PackedObject packed = recipe.packed();
+        if (packed != null) {
+            bytes += packed.image() == null ? 0 : packed.image().bytes();
+            bytes += packed.records().stream()
+                    .mapToLong(each -> each.data().remaining())
+                    .sum();
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns the objects that have a redo record whose base is missing, each with the position of that record. Skips
+     * those that depend on a damaged pack.
+     */
     public Map<Identity, Long> gaps() {
         Map<Identity, Long> gaps = new LinkedHashMap<>();
-        for (ObjectHistory object : timeline.objects()) {
-            Recipe recipe = recipe(object);
-            long reached = recipe.files().isEmpty() ? 0 : newest(recipe).position();
-            for (ObjectHistory.Logged each : recipe.logged()) {
-                if (each.base() <= reached) {
-                    reached = each.last();
-                } else if (each.first() == each.last()) {
-                    gaps.putIfAbsent(object.identity(), each.last());
-                }
+        timeline.identities(packed -> !packed.records().isEmpty()).forEachOrdered(each -> {
+            try {
+                addGap(recipe(each), gaps);
+            } catch (StoreCorruptException damaged) {
+                // The verification of the packs reports it.
             }
-        }
+        });
         return gaps;
     }
 
-    private Recipe recipe(ObjectHistory object) {
-        return object.at(last, file -> !file.created().isAfter(time), store.first());
+    private static void addGap(Recipe recipe, Map<Identity, Long> gaps) {
+        long reached = recipe.start();
+        for (ObjectHistory.Logged each : recipe.logged()) {
+            if (each.base() <= reached) {
+                reached = each.last();
+            } else if (each.first() == each.last()) {
+                gaps.putIfAbsent(recipe.object().identity(), each.last());
+            }
+        }
+    }
+
+    private Recipe recipe(Identity identity) {
+        return timeline.of(identity, last, file -> !file.created().isAfter(time));
     }
 
     private void load(Map<Identity, Recipe> batch, Consumer<StoredState> to) {

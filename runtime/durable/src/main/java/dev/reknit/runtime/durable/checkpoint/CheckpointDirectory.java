@@ -101,6 +101,7 @@ public final class CheckpointDirectory implements RecordReader {
     /** What is told of an object behind its identity; of one that was given up, nothing. */
     private static Entry entry(ByteBuffer data, int flags) {
         if ((flags & GIVEN_UP) != 0) {
+            long unusedMillis = (flags & REMOVED) == 0 ? 0 : data.getLong();
             return new Entry(0, List.of(), List.of());
         }
         long number = data.getLong();
@@ -177,7 +178,9 @@ public final class CheckpointDirectory implements RecordReader {
     public static void forEach(ByteBuffer data, BiConsumer<Identity, @Nullable Entry> to) {
         while (data.hasRemaining()) {
             int flags = data.get();
-            to.accept(Identity.read(data, flags), (flags & GIVEN_UP) == 0 ? entry(data, flags) : null);
+            Identity identity = Identity.read(data, flags);
+            Entry entry = entry(data, flags);
+            to.accept(identity, (flags & GIVEN_UP) == 0 ? entry : null);
             if ((flags & HAS_NUMBERS) != 0) {
                 List<Long> unused = longs(data);
             }
@@ -202,6 +205,9 @@ public final class CheckpointDirectory implements RecordReader {
                 to -> objects.forEach((identity, numbers) -> {
                     to.put((byte) (identity.flag() | GIVEN_UP | (erases ? DELETED : REMOVED)));
                     identity.write(to);
+                    if (!erases) {
+                        to.putLong(System.currentTimeMillis());
+                    }
                     putLongs(to, numbers);
                 }),
                 Durability.ASYNC);
@@ -213,6 +219,16 @@ public final class CheckpointDirectory implements RecordReader {
             }
         });
         return position;
+    }
+
+    /** Returns when the objects of a record were removed, in ms since 1970-01-01T00:00Z; 0 for other records. */
+    public static long removedMillis(ByteBuffer data) {
+        int flags = data.hasRemaining() ? data.get() : 0;
+        if ((flags & REMOVED) == 0) {
+            return 0;
+        }
+        Identity unused = Identity.read(data, flags);
+        return data.getLong();
     }
 
     /** Passes on the numbers that the tombstones in a record name. */

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable.restore;
 
 import dev.reknit.runtime.backup.Backup;
 import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.journal.CommitRecord;
@@ -112,13 +113,14 @@ public record Archive(BackupRepository.StoreState state, StoreView view, Moment 
         return base == null ? 0 : base.position();
     }
 
-    /** Reads them, and those of a store that goes on from them; null for none. */
-    public Timeline timeline(@Nullable Store following) throws IOException {
+    /** Reads them, and those of a store that goes on from them; null for none. {@code only} is as for a timeline. */
+    public Timeline timeline(@Nullable Store following, @Nullable Identity only) throws IOException {
         return new Timeline(
                 following == null ? List.of(view) : List.of(view, following),
                 moment,
                 Set.copyOf(state.files().list()),
-                from());
+                from(),
+                only);
     }
 
     @Override

@@ -114,11 +114,12 @@ public final class LiveRestore {
 
     /** Looks in the store, then in its backups. */
     private List<PastState> find() {
-        Timeline own = new Timeline(List.of(store.store()), moment, Set.of(), 0);
-        List<Recipe> recipes = own.withPartners(first.identity());
+        Identity identity = first.identity();
+        Timeline own =
+                new Timeline(List.of(store.store()), moment, Set.of(), 0, identity).includingPartnersOf(identity);
         BackupSchedule schedule = store.backups();
-        if (schedule == null || recipes.stream().allMatch(this::isThere)) {
-            return load(own, recipes);
+        if (schedule == null || hasAll(own)) {
+            return load(own, own.withPartners(identity));
         }
         return schedule.using(backups -> {
             try (Archive archive = Archive.before(
@@ -127,12 +128,22 @@ public final class LiveRestore {
                     backups.sourceOf(Objects.requireNonNull(store.store().files())),
                     moment,
                     schedule.keys())) {
-                Timeline all = archive == null ? own : archive.timeline(store.store());
-                return load(all, all.withPartners(first.identity()));
+                Timeline all = archive == null
+                        ? own
+                        : archive.timeline(store.store(), identity).includingPartnersOf(identity);
+                return load(all, all.withPartners(identity));
             } catch (IOException e) {
                 throw StoreException.on("Cannot read the backups in " + backups, e);
             }
         });
+    }
+
+    private boolean hasAll(Timeline own) {
+        try {
+            return own.withPartners(first.identity()).stream().allMatch(this::isThere);
+        } catch (StoreException refused) {
+            return false; // The backups may know the partners; if not, it is thrown again.
+        }
     }
 
     private boolean isThere(Recipe recipe) {

@@ -4,6 +4,7 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.store.Snapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,6 +36,9 @@ public final class ObjectHistory {
     private final NavigableMap<Long, CheckpointDirectory.Entry> entries = new TreeMap<>();
     private final NavigableMap<Long, Long> aborted = new TreeMap<>();
 
+    /** Where atomic calls were committed whose checkpoints are pruned, by where those end. */
+    private final NavigableMap<Long, Long> decisions = new TreeMap<>();
+
     /**
      * A checkpoint in the log, from one position to another.
      *
@@ -44,14 +48,16 @@ public final class ObjectHistory {
     public record Logged(long first, long last, long base, boolean isCopy, long counts) {}
 
     /**
-     * What a state is made of: files, then checkpoints in the log, then the calls behind a position up to the last one.
+     * What a state is made of: files or a packed image, then logged checkpoints, then the calls after a position.
      *
+     * @param packed the entry that replaces the older records of the log; null if the state needs none
      * @param isKnown false if a checkpoint is missing without which it cannot be told
      * @param isCertain false if one is missing that may have had changes besides journaled calls
      * @param exists whether anything had been saved of the object
      */
     public record Recipe(
             ObjectHistory object,
+            @Nullable PackedObject packed,
             List<StoredCheckpoint> files,
             List<Logged> logged,
             long position,
@@ -60,7 +66,17 @@ public final class ObjectHistory {
             boolean isCertain,
             boolean exists) {
         boolean hasCheckpoint() {
-            return !files.isEmpty() || !logged.isEmpty();
+            return !files.isEmpty() || !logged.isEmpty() || image() != null;
+        }
+
+        /** Returns the image that the state starts from, or null. */
+        public PackedObject.@Nullable Image image() {
+            return packed == null || !files.isEmpty() ? null : packed.image();
+        }
+
+        /** Returns the position of the files or the image; 0 if there are none. */
+        public long start() {
+            return ObjectHistory.start(packed, files, 0);
         }
     }
 
@@ -95,10 +111,26 @@ public final class ObjectHistory {
         logged.put(checkpoint.last(), checkpoint);
     }
 
+    /** Adds a checkpoint from a pack, which carries only committed ones. */
+    void addCarried(Logged checkpoint) {
+        long last = checkpoint.last();
+        logged.putIfAbsent(
+                last,
+                new Logged(
+                        checkpoint.first(),
+                        last,
+                        checkpoint.base(),
+                        checkpoint.isCopy(),
+                        decisions.getOrDefault(last, last)));
+    }
+
     void decided(long checkpoint, long position) {
-        logged.computeIfPresent(
-                checkpoint,
-                (last, it) -> new Logged(it.first(), last, it.base(), false, Math.min(position, it.counts())));
+        Logged it = logged.get(checkpoint);
+        if (it != null) {
+            add(new Logged(it.first(), checkpoint, it.base(), false, Math.min(position, it.counts())));
+        } else if (checkpoint != 0) {
+            decisions.putIfAbsent(checkpoint, position);
+        }
     }
 
     void aborted(long entry, long mark) {
@@ -123,6 +155,7 @@ public final class ObjectHistory {
         logged.putAll(renamed.logged);
         entries.putAll(renamed.entries);
         aborted.putAll(renamed.aborted);
+        decisions.putAll(renamed.decisions);
         births.addAll(renamed.births);
         ends.addAll(renamed.ends);
     }
@@ -139,21 +172,61 @@ public final class ObjectHistory {
     }
 
     /**
-     * Finds its state.
+     * Finds its state from its entry in a pack.
      *
      * @param last the last position that counts
      * @param counts whether a file is of no later moment
-     * @param logFrom where the log begins
+     * @return null if the entry has later changes, was removed by then, or lacks its file
      */
-    public Recipe at(long last, Predicate<Snapshot> counts, long logFrom) {
+    @Nullable
+    Recipe fromPack(PackedObject packed, long last, Predicate<Snapshot> counts) {
+        long from = beginning(last);
+        // The image may include an atomic call that was committed after the position of the pack.
+        Logged merged = logged.get(packed.floor());
+        long committed =
+                merged != null && packed.image() != null ? merged.counts() : decisions.getOrDefault(packed.floor(), 0L);
+        if (from > packed.last() || last < Math.max(packed.last(), committed)) {
+            return null;
+        }
+        List<StoredCheckpoint> chain = chain(from, last, counts.and(packed::continues));
+        return chain.isEmpty() && !packed.isSelfContained() ? null : recipe(packed, chain, true, last, counts, 0);
+    }
+
+    /**
+     * Finds its state from files and the log alone.
+     *
+     * @param logFrom where the log begins
+     * @param compacted the log may lack records of this object up to this position, even after one of its files
+     */
+    Recipe fromLog(long last, Predicate<Snapshot> counts, long logFrom, long compacted) {
         long from = beginning(last);
         List<StoredCheckpoint> chain = chain(from, last, counts);
-        long position = chain.isEmpty() ? from : chain.get(chain.size() - 1).position();
-        boolean isKnown = !chain.isEmpty() || hasBeginning(from, logFrom);
+        boolean hasBase =
+                chain.isEmpty() ? hasBeginning(from, logFrom) : start(null, chain, from) >= Math.min(compacted, last);
+        return recipe(null, chain, hasBase, last, counts, logFrom);
+    }
+
+    private static long start(@Nullable PackedObject packed, List<StoredCheckpoint> chain, long otherwise) {
+        if (!chain.isEmpty()) {
+            return chain.get(chain.size() - 1).position();
+        }
+        return packed != null && packed.image() != null ? packed.floor() : otherwise;
+    }
+
+    private Recipe recipe(
+            @Nullable PackedObject packed,
+            List<StoredCheckpoint> chain,
+            boolean hasBase,
+            long last,
+            Predicate<Snapshot> counts,
+            long recordsFrom) {
+        long from = beginning(last);
+        long position = start(packed, chain, from);
+        boolean isKnown = hasBase;
         long certainUntil = position;
         List<Logged> used = new ArrayList<>();
         for (Logged each : logged.subMap(position, false, last, true).values()) {
-            if (each.counts() > last || !isTrue(each.last(), last)) {
+            if (each.first() < recordsFrom || each.counts() > last || !isTrue(each.last(), last)) {
                 continue;
             }
             if (each.base() == 0) {
@@ -166,12 +239,14 @@ public final class ObjectHistory {
             used.add(each);
             position = each.last();
         }
-        boolean exists = position > from
+        boolean exists = packed != null
+                || position > from
                 || !births.subSet(from, true, last, true).isEmpty()
                 || !entries.subMap(from, true, last, true).isEmpty();
-        long newestFile = chain.isEmpty() ? 0 : chain.get(chain.size() - 1).number();
+        long newestFile = !chain.isEmpty() ? chain.get(chain.size() - 1).number() : packed == null ? 0 : packed.file();
         return new Recipe(
                 this,
+                packed,
                 chain,
                 used,
                 position,
@@ -210,6 +285,7 @@ public final class ObjectHistory {
         return from > 0
                 || logFrom == 1
                 || (!births.isEmpty()
+                        && ends.lower(births.first()) == null
                         && (entries.isEmpty()
                                 || births.contains(
                                         entries.firstEntry().getValue().number())));

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.restore;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
 import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.LoggedPart;
@@ -32,10 +33,34 @@ public final class PastState {
     PastState(Recipe recipe) {
         this.recipe = recipe;
         this.ahead = new ArrayDeque<>(recipe.logged());
+        PackedObject.Image image = recipe.image();
+        if (image != null) {
+            header = new CheckpointHeader(recipe.object().identity(), 0, image.hash(), image.root(), 0, false, 0, 0);
+            image.forEach((type, bytes) -> take(false, false, type, ByteBuffer.wrap(bytes)));
+        }
     }
 
     void readFile(long number, int type, ByteBuffer data) {
         take(number == 1, false, type, data);
+    }
+
+    /** Takes the records that its pack carries, which follow the files and precede the log. */
+    void readCarried() {
+        PackedObject packed = recipe.packed();
+        if (packed != null) {
+            packed.read(0, (position, type, data) -> {
+                if (type == RecordType.COMMIT) {
+                    CommitRecord.read(data).sections().forEach(each -> readCommit(position, each));
+                } else {
+                    readLog(position, type, data);
+                }
+            });
+        }
+    }
+
+    /** Returns false for a position of the log that its pack replaces. */
+    boolean needsLogAt(long position) {
+        return recipe.packed() == null || position > recipe.packed().last();
     }
 
     /** Takes what it needs of the object's records. */

@@ -6,6 +6,9 @@ import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.CheckpointStamp;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.Pack;
+import dev.reknit.runtime.durable.pack.PackFinder;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.restore.ObjectHistory.Recipe;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
@@ -19,20 +22,26 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the files of a store tell of its objects, seen from one moment: their states then, and the atomic units since. The files may be in several
  * places whose logs follow each other, such as backups and the store itself. Reads the log once, and keeps positions only. For one thread.
+ *
+ * <p>It starts from the packs of the backup before the moment, or else from those of the store. Their entries are read
+ * on demand, so objects that are only in packs take no memory.
  *
  * <p>An object that goes back takes the units with it that it took part in since. So each partner goes back to just before the first such unit, and
  * takes its own later units along: the latest consistent cut, known as rollback propagation.
@@ -41,6 +50,9 @@ public final class Timeline {
     private final List<Store> stores;
     private final Moment moment;
     private final Set<String> given;
+    private final long from;
+    private final Predicate<Identity> indexed;
+    private final BasePacks packs;
     private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
     private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
     private final Map<Long, Store> places = new HashMap<>();
@@ -54,17 +66,31 @@ public final class Timeline {
      * Reads the files.
      *
      * @param stores the oldest first
-     * @param given the names of snapshots that are known to be of no later moment
-     * @param from the same for the log, up to this position
+     * @param given the names of the files of the backup before the moment; empty if no backup is read
+     * @param from the last position of that backup
      */
     public Timeline(List<Store> stores, Moment moment, Set<String> given, long from) {
+        this(stores, moment, given, from, null);
+    }
+
+    /** The same, but unless {@code only} is null, it takes memory for that object alone, and knows no other. */
+    public Timeline(List<Store> stores, Moment moment, Set<String> given, long from, @Nullable Identity only) {
         this.stores = stores;
         this.moment = moment;
         this.given = given;
+        this.from = from;
+        // A renamed object keeps its key.
+        this.indexed = each -> only == null || Objects.equals(each.key(), only.key());
         this.last = Math.min(moment.position(), stores.get(stores.size() - 1).durable());
-        stores.forEach(store -> store.snapshots().forEach(each -> note(store, each)));
+        PackFinder finder = new PackFinder(stores.get(0));
+        stores.forEach(store -> store.snapshots().forEach(each -> note(store, each, finder)));
+        this.packs = new BasePacks(stores.get(0), finder);
+        packs.names().forEach((number, identity) -> object(identity, number));
         // Calls stand in the order in which they returned, with the times when they began.
         read(0, (position, type, data) -> {
+            if (given.isEmpty() || position <= from) {
+                finder.read(position, type, data.duplicate());
+            }
             long millis = note(position, type, data);
             if (moment.isTime()
                     && position > from
@@ -75,14 +101,20 @@ public final class Timeline {
         });
     }
 
-    private void note(Store store, Snapshot snapshot) {
+    private void note(Store store, Snapshot snapshot, PackFinder finder) {
         if (places.containsKey(snapshot.number())) {
             return;
         }
         try {
             store.readHead(snapshot, (number, type, data) -> {
-                CheckpointHeader header = CheckpointHeader.read(data);
-                object(header.identity(), header.number()).add(new StoredCheckpoint(snapshot, header));
+                if (type != Pack.HEAD) {
+                    CheckpointHeader header = CheckpointHeader.read(data);
+                    object(header.identity(), header.number()).add(new StoredCheckpoint(snapshot, header));
+                } else if (given.isEmpty() || given.contains(Snapshot.file(snapshot.number()))) {
+                    finder.add(snapshot, data);
+                } else {
+                    return;
+                }
                 places.put(snapshot.number(), store);
             });
         } catch (StoreCorruptException damaged) {
@@ -102,11 +134,20 @@ public final class Timeline {
                     object.born(position);
                 }
             }
-            case RecordType.CHECKPOINT -> millis = notePart(position, LoggedPart.read(data), data);
+            case RecordType.CHECKPOINT -> {
+                LoggedPart part = LoggedPart.read(data);
+                if (part.isFirst()) {
+                    object(CheckpointHeader.read(data.duplicate()).identity(), part.object());
+                }
+                millis = notePart(
+                        position, part, data, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
+            }
             case RecordType.COMMIT -> noteCommit(position, CommitRecord.read(data));
             case RecordType.ABORT -> find(data.getLong()).ifPresent(object -> object.aborted(data.getLong(), position));
-            case RecordType.OBJECTS ->
+            case RecordType.OBJECTS -> {
+                millis = CheckpointDirectory.removedMillis(data.duplicate());
                 CheckpointDirectory.forEach(data, (identity, entry) -> noteEntry(position, identity, entry));
+            }
             case RecordType.UNIT -> {
                 UnitRecord unit = UnitRecord.read(data);
                 if (unit.kind().isKept()) {
@@ -126,36 +167,50 @@ public final class Timeline {
         for (CommitRecord.Section each : commit.sections()) {
             ObjectHistory object = byNumber.get(each.object());
             if (object != null && each.isInline()) {
-                object.add(new ObjectHistory.Logged(
-                        position, position, each.base(), commit.has(CommitRecord.BEFORE_FILE), position));
+                object.add(logged(position, commit, each));
             } else if (object != null) {
                 object.decided(each.spilledAt(), position);
             }
         }
     }
 
-    private long notePart(long position, LoggedPart part, ByteBuffer data) {
+    private static ObjectHistory.Logged logged(long position, CommitRecord commit, CommitRecord.Section section) {
+        return new ObjectHistory.Logged(
+                position, position, section.base(), commit.has(CommitRecord.BEFORE_FILE), position);
+    }
+
+    private void noteCarried(ObjectHistory object, long position, int type, ByteBuffer data) {
+        if (type == RecordType.COMMIT) {
+            CommitRecord commit = CommitRecord.read(data);
+            commit.sections().forEach(each -> object.addCarried(logged(position, commit, each)));
+        } else if (type == RecordType.CHECKPOINT) {
+            long unused = notePart(position, LoggedPart.read(data), data, object::addCarried);
+        } else if (type == RecordType.ABORT) {
+            object.aborted(data.getLong(data.position() + Long.BYTES), position);
+        }
+    }
+
+    private long notePart(long position, LoggedPart part, ByteBuffer data, Consumer<ObjectHistory.Logged> whole) {
         long millis = 0;
         if (part.isFirst()) {
             CheckpointHeader header = CheckpointHeader.read(data);
             CheckpointStamp stamp = CheckpointStamp.read(data);
-            object(header.identity(), part.object());
             begun.put(part.object(), new ObjectHistory.Logged(position, 0, header.base(), stamp.isCopy(), 0));
             millis = stamp.millis();
         }
         ObjectHistory.Logged first = part.isLast() ? begun.remove(part.object()) : null;
         if (first != null) {
             long counts = part.ofUnit() ? Long.MAX_VALUE : position;
-            find(part.object())
-                    .orElseThrow()
-                    .add(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), counts));
+            whole.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), counts));
         }
         return millis;
     }
 
     private void noteEntry(long position, Identity identity, CheckpointDirectory.@Nullable Entry entry) {
         for (String each : entry == null ? List.<String>of() : entry.formerNames()) {
-            ObjectHistory former = byName.get(identity.named(each));
+            ObjectHistory former = indexed.test(identity) && packs.mayHave(identity.named(each))
+                    ? object(identity.named(each), 0)
+                    : byName.get(identity.named(each));
             if (former != null && former != byName.get(identity)) {
                 former.goOnAs(object(identity, 0));
                 former.names().forEach(name -> byName.put(name, former));
@@ -166,6 +221,9 @@ public final class Timeline {
     }
 
     private ObjectHistory object(Identity identity, long number) {
+        if (!indexed.test(identity)) {
+            return new ObjectHistory(identity);
+        }
         ObjectHistory object = byName.computeIfAbsent(identity, ObjectHistory::new);
         if (number != 0) {
             object.numbers().add(number);
@@ -194,14 +252,62 @@ public final class Timeline {
         return last;
     }
 
-    /** All objects, also those of later moments. */
-    public Set<ObjectHistory> objects() {
-        return new LinkedHashSet<>(byName.values());
+    /** Returns the objects that the log or a file names, also those of later moments, in order. */
+    public List<ObjectHistory> objects() {
+        return byName.values().stream()
+                .distinct()
+                .sorted(Comparator.comparing(ObjectHistory::identity, Identity.ORDER))
+                .toList();
+    }
+
+    /** Returns those objects, and then, lazily, the other ones in intact blocks of packs that meet a condition. */
+    public Stream<Identity> identities(Predicate<PackedObject> condition) {
+        return Stream.concat(
+                objects().stream().map(ObjectHistory::identity),
+                packs.intact()
+                        .filter(condition)
+                        .map(PackedObject::identity)
+                        .filter(indexed.and(each -> !byName.containsKey(each))));
     }
 
     /** The state of an object at the moment. */
     public Recipe of(Identity identity) {
-        return object(identity, 0).at(last, this::counts, stores.get(0).first());
+        return of(identity, last, this::counts);
+    }
+
+    /**
+     * The same, with the caller's choice of the last position and of the files that belong to the moment.
+     *
+     * @throws StoreCorruptException if it depends on a damaged or missing pack
+     */
+    public Recipe of(Identity identity, long until, Predicate<Snapshot> counts) {
+        ObjectHistory object = Objects.requireNonNullElseGet(byName.get(identity), () -> new ObjectHistory(identity));
+        return recipe(object, until, given.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX, counts);
+    }
+
+    /** The time decides whether a packed entry applies, since a pruned log cannot turn it into a position. */
+    private Recipe recipe(ObjectHistory object, long until, Instant time, Predicate<Snapshot> counts) {
+        long logFrom = stores.get(0).first();
+        PackedObject packed;
+        try {
+            packed = packs.find(object);
+        } catch (StoreCorruptException damaged) {
+            Recipe without = object.fromLog(until, counts, logFrom, logFrom - 1);
+            if (without.isKnown()) {
+                return without;
+            }
+            throw damaged;
+        }
+        if (packed == null) {
+            return object.fromLog(until, counts, logFrom, 0);
+        }
+        if (packed.number() != 0) {
+            object.numbers().add(packed.number());
+        }
+        packed.read(0, (position, type, data) -> noteCarried(object, position, type, data));
+        Recipe recipe =
+                Instant.ofEpochMilli(packed.millis()).isAfter(time) ? null : object.fromPack(packed, until, counts);
+        return recipe != null ? recipe : object.fromLog(until, counts, logFrom, Math.min(packed.last(), logFrom - 1));
     }
 
     /** A file may have changes that came after the record of its position; only a time tells whether these are meant. */
@@ -212,13 +318,36 @@ public final class Timeline {
                         : !snapshot.created().isAfter(moment.time()));
     }
 
+    /** Returns a timeline of all objects if one has shared an atomic call since the moment; otherwise this one. */
+    Timeline includingPartnersOf(Identity identity) {
+        Set<Long> numbers = of(identity).object().numbers();
+        boolean[] any = {false};
+        read(last + 1, (position, type, data) -> {
+            UnitRecord unit = unit(position, type, data);
+            any[0] |= unit != null
+                    && unit.parts().size() > 1
+                    && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
+        });
+        return any[0] ? new Timeline(stores, moment, given, from) : this;
+    }
+
     /**
      * The state of an object at the moment, and behind it those of the partners that have to go back with it.
      *
      * @throws StoreException if one of them is not in this store any more, or never was
      */
     public List<Recipe> withPartners(Identity identity) {
-        Map<ObjectHistory, Recipe> going = new LinkedHashMap<>(Map.of(object(identity, 0), of(identity)));
+        PackedObject packed = packs.find(object(identity, 0));
+        if (packed != null
+                && packed.lastUnit() > last
+                && last + 1 < stores.get(0).first()) {
+            throw refused(
+                    identity,
+                    "it has shared a transaction since, whose partners are unknown because the journal was"
+                            + " compacted. Choose a later moment; backup.every retains the journal");
+        }
+        Map<ObjectHistory, Recipe> going =
+                new LinkedHashMap<>(Map.of(object(identity, packed == null ? 0 : packed.number()), of(identity)));
         read(last + 1, (position, type, data) -> {
             UnitRecord unit = unit(position, type, data);
             if (unit == null
@@ -230,15 +359,21 @@ public final class Timeline {
                 throw bound(identity, unit, String.join(", ", unit.stores()) + ", which is outside of its store");
             }
             for (UnitRecord.Part each : unit.parts()) {
-                ObjectHistory partner =
-                        find(each.object()).orElseThrow(() -> bound(identity, unit, "an object that was deleted"));
-                going.computeIfAbsent(
-                        partner,
-                        any -> partner.at(
-                                position - 1, file -> true, stores.get(0).first()));
+                ObjectHistory partner = find(each.object())
+                        .or(() -> findPacked(each.object()))
+                        .orElseThrow(() -> bound(identity, unit, "an object that was deleted"));
+                going.computeIfAbsent(partner, any -> recipe(partner, position - 1, Instant.MAX, file -> true));
             }
         });
         return List.copyOf(going.values());
+    }
+
+    /** Scans the packs for an object whose declaration is pruned. */
+    private Optional<ObjectHistory> findPacked(long number) {
+        return packs.intact()
+                .filter(each -> each.number() == number)
+                .findFirst()
+                .map(each -> object(each.identity(), number));
     }
 
     /** Returns the objects that a record has changed together; null if it binds none. */
@@ -268,18 +403,21 @@ public final class Timeline {
     /** Reads states into memory, with one pass through the log for all. */
     public List<PastState> load(List<Recipe> recipes) {
         Map<ObjectHistory, PastState> states = new LinkedHashMap<>();
+        Map<Long, PastState> numbered = new HashMap<>();
         for (Recipe each : recipes) {
             PastState state = new PastState(each);
             states.put(each.object(), state);
             each.files()
                     .forEach(file -> Objects.requireNonNull(places.get(file.number()))
                             .readSnapshot(file.snapshot(), state::readFile));
+            state.readCarried();
+            each.object().numbers().forEach(number -> numbered.put(number, state));
         }
         read(0, (position, type, data) -> {
             if (type == RecordType.COMMIT) {
                 for (CommitRecord.Section each : CommitRecord.read(data).sections()) {
-                    PastState state = states.get(byNumber.get(each.object()));
-                    if (state != null) {
+                    PastState state = numbered.get(each.object());
+                    if (state != null && state.needsLogAt(position)) {
                         state.readCommit(position, each);
                     }
                 }
@@ -288,8 +426,8 @@ public final class Timeline {
                     || type == RecordType.ABORT
                     || type == RecordType.CHECKPOINT) {
                 long number = data.getLong(data.position());
-                PastState state = states.get(byNumber.get(number == 0 ? position : number));
-                if (state != null) {
+                PastState state = numbered.get(number == 0 ? position : number);
+                if (state != null && state.needsLogAt(position)) {
                     state.readLog(position, type, data);
                 }
             }

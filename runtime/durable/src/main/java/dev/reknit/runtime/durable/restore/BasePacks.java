@@ -1,0 +1,83 @@
+package dev.reknit.runtime.durable.restore;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.pack.PackCursor;
+import dev.reknit.runtime.durable.pack.PackEntry;
+import dev.reknit.runtime.durable.pack.PackFinder;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The packs that a {@link Timeline} starts from. Lookups in ascending order read each block once. For one thread. */
+final class BasePacks {
+    private final Store store;
+    private final PackFinder finder;
+    private final Packs packs;
+    private PackCursor cursor;
+
+    /** Null if the cursor has to start over. */
+    private @Nullable Identity previous;
+
+    BasePacks(Store store, PackFinder finder) {
+        this.store = store;
+        this.finder = finder;
+        this.packs = finder.open();
+        this.cursor = new PackCursor(packs.all());
+    }
+
+    Map<Long, Identity> names() {
+        return packs.names(store);
+    }
+
+    /**
+     * Returns the entry of an object under its present name, or else a former one; null if there is none.
+     *
+     * @throws StoreCorruptException if its block is damaged, or a pack is missing that may have a newer entry
+     */
+    @Nullable
+    PackedObject find(ObjectHistory object) {
+        List<Flaw> missing = finder.missing();
+        if (!missing.isEmpty()) {
+            throw new StoreCorruptException(store.toString(), missing.get(0));
+        }
+        PackedObject found = find(object.identity());
+        for (Identity each : object.names()) {
+            found = found != null || each.equals(object.identity()) ? found : packs.find(each);
+        }
+        return found;
+    }
+
+    private @Nullable PackedObject find(Identity identity) {
+        if (previous == null || Identity.ORDER.compare(identity, previous) < 0) {
+            cursor = new PackCursor(packs.all());
+        }
+        previous = null; // A cursor that has thrown is past the damaged block.
+        PackEntry entry = cursor.find(identity);
+        previous = identity;
+        return entry == null ? null : entry.decode();
+    }
+
+    /** Returns whether an object has an entry, or its block is damaged. */
+    boolean mayHave(Identity identity) {
+        try {
+            return packs.find(identity) != null;
+        } catch (StoreCorruptException reportedWhenNeeded) {
+            return true;
+        }
+    }
+
+    /** Returns the objects of intact blocks, lazily and in order. */
+    Stream<PackedObject> intact() {
+        PackCursor all = new PackCursor(packs.all(), range -> {});
+        return Stream.iterate(all.next(), Objects::nonNull, any -> all.next())
+                .filter(each -> !each.isTombstone())
+                .map(each -> Objects.requireNonNull(each.decode()));
+    }
+}
