@@ -4,49 +4,25 @@ import dev.reknit.runtime.store.DataFile;
 import dev.reknit.runtime.store.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.function.LongConsumer;
 
 /** A folder that tells how many bytes were read and written in it. */
-record CountingFolder(Folder folder, LongConsumer bytes) implements Folder {
+final class CountingFolder extends ForwardingFolder {
+    private final LongConsumer bytes;
+
+    CountingFolder(Folder folder, LongConsumer bytes) {
+        super(folder);
+        this.bytes = bytes;
+    }
+
     @Override
     public DataFile open(String name) throws IOException {
-        return new CountingFile(folder.open(name), bytes);
+        return new CountingFile(super.open(name), bytes);
     }
 
     @Override
     public DataFile create(String name) throws IOException {
-        return new CountingFile(folder.create(name), bytes);
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        folder.rename(from, to);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        folder.delete(name);
-    }
-
-    @Override
-    public List<String> list() throws IOException {
-        return folder.list();
-    }
-
-    @Override
-    public void sync() throws IOException {
-        folder.sync();
-    }
-
-    @Override
-    public void close() throws IOException {
-        folder.close();
-    }
-
-    @Override
-    public String toString() {
-        return folder.toString();
+        return new CountingFile(super.create(name), bytes);
     }
 
     private record CountingFile(DataFile file, LongConsumer bytes) implements DataFile {

@@ -76,7 +76,7 @@ final class DiffCommand implements Callable<Integer> {
                     spec.commandLine(), "Give either --from or --from-at, and either --to or --to-at");
         }
         try (Store store = object.view()) {
-            Holdings holdings = Holdings.of(store);
+            Holdings holdings = Holdings.of(store, toAt != null);
             StoredObject holding = object.one(holdings);
             ObjectState later = to == null
                     ? ObjectState.at(store, holdings, holding, toAt == null ? PointInTime.NEWEST : toAt)

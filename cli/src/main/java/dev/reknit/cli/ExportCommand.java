@@ -1,9 +1,11 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.durable.StoredStates;
 import dev.reknit.runtime.durable.StoredStates.StoredState;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -24,6 +26,8 @@ import picocli.CommandLine.Spec;
             "Exits with 1 if the store is damaged. Changes nothing; the store may be in use."
         })
 final class ExportCommand implements Callable<Integer> {
+    private static final int BATCH = 10_000;
+
     @Spec
     private CommandSpec spec;
 
@@ -47,19 +51,34 @@ final class ExportCommand implements Callable<Integer> {
     public Integer call() {
         try (StoreView store = object.view()) {
             PrintWriter err = spec.commandLine().getErr();
-            Holdings holdings = Holdings.of(store);
-            List<StoredObject> selected = object.select(holdings);
-            ObjectState.reader(store, at)
-                    .read(selected.stream().map(StoredObject::identity).toList(), each -> export(each, holdings, err));
-            holdings.reportDoubts(selected, err);
             boolean newest = at.equals(PointInTime.NEWEST);
+            Holdings holdings = Holdings.of(store, !newest);
+            StoredStates states = ObjectState.reader(store, at);
+            List<StoredObject> batch = new ArrayList<>();
+            object.select(holdings, each -> {
+                batch.add(each);
+                if (batch.size() == BATCH) {
+                    flush(batch, states, holdings, err);
+                }
+            });
+            flush(batch, states, holdings, err);
+            String damage = holdings.damage();
+            if (damage != null) {
+                err.println(damage);
+            }
             if (anyPending && newest) {
                 err.println(
                         "To include pending commands, have the application load these objects, then stop it cleanly or run:"
                                 + " reknit checkpoint PID");
             }
-            return Math.max(object.told(store, err), anyMissing && newest ? Reknit.FOUND : 0);
+            return Math.max(object.told(store, err), damage != null || (anyMissing && newest) ? Reknit.FOUND : 0);
         }
+    }
+
+    private void flush(List<StoredObject> batch, StoredStates states, Holdings holdings, PrintWriter err) {
+        states.read(batch.stream().map(StoredObject::identity).toList(), each -> export(each, holdings, err));
+        holdings.reportDoubts(batch, err);
+        batch.clear();
     }
 
     private void export(StoredState stored, Holdings holdings, PrintWriter err) {

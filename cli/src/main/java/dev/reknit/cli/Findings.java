@@ -2,6 +2,8 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
+import dev.reknit.runtime.durable.compaction.PackSalvage;
+import dev.reknit.runtime.durable.lifecycle.StoreIndex;
 import dev.reknit.runtime.store.Flaw;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.KeyProvider;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is wrong with a store: with the bytes of its files, and with what they say of each other and of its objects.
  *
- * @param missing checkpoints that the log says are there and that are not
+ * @param missing checkpoints and packs that the log says are there and that are not
  * @param lost the objects that cannot be recovered
  * @param gaps for each other object whose commits build on a missing checkpoint, a sentence with the remedy
  * @param unknown why the last three are not known; null if they are
@@ -33,6 +35,18 @@ record Findings(
         Verification verification = Verification.of(folder, keys);
         try (StoreView store = StoreView.of(folder, keys == null ? new GivenKeys(null) : keys)) {
             LostObjects.Findings found = LostObjects.findings(store);
+            StoreIndex damaged = verification.isDamaged() || !found.missing().isEmpty()
+                    ? Holdings.of(store).index()
+                    : null;
+            if (damaged != null && PackSalvage.isNeeded(damaged, verification.snapshots())) {
+                // Gaps show once the packs are repaired.
+                return new Findings(
+                        verification.withPackedStart(),
+                        unknownTo(verification, found.missing()),
+                        found.lost(),
+                        List.of(),
+                        null);
+            }
             return new Findings(
                     verification,
                     unknownTo(verification, found.missing()),

@@ -1,59 +1,84 @@
 package dev.reknit.cli;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.durable.pack.Packs;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
-import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Flaw;
+import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All objects of a store, by the heads of its snapshots and its log. */
+/** All objects of a store. Its checkpoint files and log are indexed in memory, and its packs are read on demand. */
 final class Holdings {
-    private final Map<Identity, List<Checkpoint>> checkpoints = new LinkedHashMap<>();
-    private final LogIndex index = new LogIndex();
+    private final StoreIndex index;
+    private final NavigableSet<Identity> unpacked = new TreeSet<>(Identity.ORDER);
+    private final Set<Identity> renamed = new HashSet<>();
+    private final Set<String> skipped = new LinkedHashSet<>();
     private final Map<Long, Identity> names = new HashMap<>();
     private final Map<Long, Long> marks = new HashMap<>();
     private final Map<Long, Checkpoint> byNumber = new HashMap<>();
     private final Map<UUID, UnitRecord> inDoubt = new LinkedHashMap<>();
 
-    private Holdings() {}
+    private boolean hasPackedNames;
+
+    private Holdings(Store store) {
+        index = new StoreIndex(store);
+    }
 
     /** Reads them. Snapshots whose heads are damaged are left out. */
     static Holdings of(Store store) {
-        Holdings holdings = new Holdings();
-        for (Snapshot each : store.snapshots()) {
-            holdings.add(store, each);
+        Holdings holdings = new Holdings(store);
+        StoreIndex index = holdings.index.build(holdings::add, holdings::note);
+        holdings.packs().names(store).forEach(holdings.names::putIfAbsent);
+        holdings.unpacked.addAll(index.files().owners());
+        index.log().names((name, key) -> holdings.unpacked.add(new Identity(name, key)));
+        index.directory()
+                .all()
+                .keySet()
+                .forEach(each -> holdings.renamed.addAll(index.resolver().aliases(each)));
+        return holdings;
+    }
+
+    /** The same, for commands about the past: includes the objects that were removed since the last compaction. */
+    static Holdings of(Store store, boolean includesRemoved) {
+        Holdings holdings = of(store);
+        if (includesRemoved) {
+            holdings.index.log().removed().keySet().forEach(each -> holdings.unpacked.add(Identity.of(each)));
         }
-        store.read(store.first(), (position, type, data) -> {
-            holdings.note(position, type, data.duplicate());
-            holdings.index.read(position, type, data);
-        });
         return holdings;
     }
 
     private void note(long position, int type, ByteBuffer data) {
         if (type == RecordType.DECLARATION) {
             Declaration declaration = Declaration.read(data);
-            Identity identity = new Identity(declaration.name(), declaration.key());
-            names.put(declaration.objectAt(position), identity);
-            checkpoints.computeIfAbsent(identity, any -> new ArrayList<>());
+            names.put(
+                    declaration.objectAt(position),
+                    new Identity(declaration.name().intern(), declaration.key()));
         } else if (type == RecordType.ABORT) {
             data.getLong();
             marks.put(data.getLong(), position);
@@ -67,38 +92,115 @@ final class Holdings {
         }
     }
 
-    private void add(Store store, Snapshot snapshot) {
-        try {
-            store.readHead(snapshot, (number, type, data) -> {
-                if (type == CheckpointHeader.TYPE) {
-                    CheckpointHeader header = CheckpointHeader.read(data);
-                    Checkpoint checkpoint = new Checkpoint(snapshot, header);
-                    byNumber.put(snapshot.number(), checkpoint);
-                    names.put(header.number(), header.identity());
-                    checkpoints
-                            .computeIfAbsent(header.identity(), any -> new ArrayList<>())
-                            .add(checkpoint);
-                }
-            });
-        } catch (StoreCorruptException damaged) {
-            // reknit verify tells; what is left is what there is.
-        }
+    private void add(StoredCheckpoint file) {
+        byNumber.put(file.number(), new Checkpoint(file.snapshot(), file.header()));
+        names.put(file.header().number(), file.owner());
     }
 
-    /** By name, then by key. */
-    List<StoredObject> all() {
-        List<StoredObject> all = new ArrayList<>();
-        checkpoints.keySet().forEach(each -> all.add(object(each)));
-        all.sort(Comparator.comparing(StoredObject::name).thenComparing(each -> each.key() == null ? "" : each.key()));
+    StoreIndex index() {
+        return index;
+    }
+
+    Packs packs() {
+        return index.leases().current();
+    }
+
+    /** Returns the objects that have checkpoint files or log records. */
+    Set<Identity> unpacked() {
+        return unpacked;
+    }
+
+    /** Returns the names of the classes. */
+    Set<String> names() {
+        requirePacks();
+        Set<String> all = index.names();
+        unpacked.forEach(each -> all.add(each.name()));
         return all;
     }
 
+    /** Returns a lazy stream by name, then by key. It skips damaged blocks, which {@link #damage} then reports. */
+    Stream<StoredObject> all() {
+        return from(new Identity("", null));
+    }
+
+    /** As {@link #all}, after an identity; from the start if that is null. */
+    Stream<StoredObject> after(@Nullable Identity previous) {
+        return previous == null
+                ? all()
+                : from(previous).dropWhile(each -> each.identity().equals(previous));
+    }
+
+    /** As {@link #all}, from an identity on. */
+    Stream<StoredObject> from(Identity first) {
+        requirePacks();
+        ObjectCursor cursor = new ObjectCursor(this, unpacked, first, skipped::add);
+        return Stream.iterate(cursor.next(), Objects::nonNull, any -> cursor.next());
+    }
+
+    /** Any entry of the other packs may be outdated if one is missing. */
+    private void requirePacks() {
+        List<Flaw> missing = index.finder().missing();
+        if (!missing.isEmpty()) {
+            throw new StoreCorruptException(index.store().toString(), missing.get(0));
+        }
+    }
+
+    /** Describes the damaged blocks that were skipped so far; null if there were none. */
+    @Nullable
+    String damage() {
+        return skipped.isEmpty()
+                ? null
+                : "A pack is damaged, and its objects " + Texts.plain(String.join(", and ", skipped))
+                        + " are not shown. See: reknit verify";
+    }
+
+    /** Returns whether the log has removed or renamed the object that the packs have under an identity. */
+    boolean isSuperseded(Identity identity) {
+        return index.isRemoved(identity, packs()) || renamed.contains(identity);
+    }
+
+    boolean isInDamagedBlock(Identity identity) {
+        try {
+            PackedObject unused = index.packed(identity);
+            return false;
+        } catch (StoreCorruptException damaged) {
+            return true;
+        }
+    }
+
     StoredObject object(Identity identity) {
+        return object(identity, index.packedIfIntact(identity));
+    }
+
+    StoredObject object(Identity identity, @Nullable PackedObject entry) {
+        PackedObject packed = entry;
+        for (Identity each : index.resolver().aliases(identity)) {
+            packed = packed == null ? index.packedIfIntact(each) : packed;
+        }
+        List<Checkpoint> files = new ArrayList<>();
+        index.files().of(identity).forEach(each -> files.add(0, new Checkpoint(each.snapshot(), each.header())));
+        LogIndex log = index.log();
         return new StoredObject(
                 identity.name(),
                 identity.key(),
-                checkpoints.getOrDefault(identity, List.of()),
-                index.find(index.numberOf(identity.name(), identity.key())));
+                files,
+                log.find(log.numberOf(identity.name(), identity.key())),
+                packed);
+    }
+
+    /** Passes on the records of an object that a pack has, and the log no longer does. */
+    void readCarried(PackedObject object, RecordReader to) {
+        boolean isNamed = names.containsKey(object.number());
+        object.read(0, this::note);
+        names.put(object.number(), object.identity());
+        object.read(0, (position, type, data) -> {
+            if (position < index.store().first()) {
+                to.read(position, type, data);
+            }
+        });
+        if (!isNamed) {
+            names.remove(object.number());
+        }
     }
 
     @Nullable
@@ -126,6 +228,17 @@ final class Holdings {
     /** Who has a number in the log; null if nothing that is left tells. */
     @Nullable
     Identity named(long number) {
+        if (!names.containsKey(number) && !hasPackedNames && !packs().all().isEmpty()) {
+            // The log may begin with compacted records whose declarations are pruned.
+            hasPackedNames = true;
+            LogIndex whole = new LogIndex();
+            index.store().read(index.store().first(), whole);
+            packs().forEachIntact(each -> {
+                if (whole.find(each.number()) != null) {
+                    names.putIfAbsent(each.number(), each.identity());
+                }
+            });
+        }
         return names.get(number);
     }
 

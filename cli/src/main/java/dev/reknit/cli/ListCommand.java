@@ -1,15 +1,20 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +32,8 @@ import picocli.CommandLine.Spec;
         })
 final class ListCommand implements Callable<Integer> {
     private static final int LONGEST_KEY = 60;
+    private static final int PAGE = 10_000;
+    private static final String JSON_START = "{\"objects\":[";
 
     @Spec
     private CommandSpec spec;
@@ -37,66 +44,92 @@ final class ListCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
+    private final Table table =
+            new Table("OBJECT", "KEY", ">CHECKPOINT", "WRITTEN", ">POSITION", "KIND", ">SIZE", "JOURNAL");
+    private long count;
+
     @Override
     public Integer call() {
         StorePlace place = arguments.place();
         Collection<StorePlace> objects = place.objects().values();
-        List<StoredObject> all = new ArrayList<>();
+        PrintWriter out = spec.commandLine().getOut();
         List<String> damages = new ArrayList<>();
         for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
             try (StoreView store = arguments.view(each)) {
-                all.addAll(Holdings.of(store).all());
-                String damage = arguments.damage(store);
-                if (damage != null) {
-                    damages.add(damage);
-                }
+                Holdings holdings = Holdings.of(store);
+                holdings.all().forEach(object -> print(object, out));
+                Stream.of(arguments.damage(store), holdings.damage())
+                        .filter(Objects::nonNull)
+                        .forEach(damages::add);
             }
         }
-        tell(all, damages, spec.commandLine().getOut());
+        finish(damages, out);
         return damages.isEmpty() ? 0 : Reknit.FOUND;
     }
 
-    private void tell(List<StoredObject> all, List<String> damages, PrintWriter out) {
+    private void finish(List<String> damages, PrintWriter out) {
         if (json) {
-            Map<String, @Nullable Object> map = new LinkedHashMap<>();
-            map.put("objects", all.stream().map(ListCommand::asMap).toList());
-            map.put("damage", damages.isEmpty() ? null : String.join(" ", damages));
-            out.println(Json.of(map));
+            out.println((count == 0 ? JSON_START : "") + "],\"damage\":"
+                    + (damages.isEmpty() ? "null" : Json.of(String.join(" ", damages))) + "}");
             return;
         }
-        if (all.isEmpty()) {
+        if (count == 0) {
             out.println("There is no object in this store.");
         } else {
-            print(all, out);
+            table.print(out);
         }
         damages.forEach(out::println);
     }
 
-    private static void print(List<StoredObject> all, PrintWriter out) {
-        Table table = new Table("OBJECT", "KEY", ">CHECKPOINT", "WRITTEN", ">POSITION", "KIND", ">SIZE", "JOURNAL");
-        for (StoredObject each : all) {
-            String name = Texts.plain(each.name());
-            String key = each.key() == null ? "" : Texts.cut(Texts.plain(each.key()), LONGEST_KEY);
-            String journal = journal(each.logged());
-            if (each.checkpoints().isEmpty()) {
-                table.add(name, key, "-", "", "", "", "", journal);
-            }
-            for (Checkpoint checkpoint : each.checkpoints()) {
-                table.add(
-                        name,
-                        key,
-                        "" + checkpoint.number(),
-                        checkpoint.written(),
-                        "" + checkpoint.position(),
-                        checkpoint.kind(),
-                        size(checkpoint.snapshot().bytes()),
-                        journal);
-                name = "";
-                key = "";
-                journal = "";
-            }
+    private void print(StoredObject object, PrintWriter out) {
+        count++;
+        if (json) {
+            out.print((count == 1 ? JSON_START : ",") + Json.of(asMap(object)));
+            return;
         }
-        table.print(out);
+        String name = Texts.plain(object.name());
+        String key = object.key() == null ? "" : Texts.cut(Texts.plain(object.key()), LONGEST_KEY);
+        String journal = journal(object.logged());
+        for (Row each : rows(object)) {
+            table.add(name, key, each.number, each.written, each.position, each.kind, each.size, journal);
+            name = "";
+            key = "";
+            journal = "";
+        }
+        if (count % PAGE == 0) {
+            table.print(out);
+        }
+    }
+
+    private record Row(String number, String written, String position, String kind, String size) {}
+
+    private static List<Row> rows(StoredObject object) {
+        List<Row> rows = new ArrayList<>();
+        for (Checkpoint each : object.checkpoints()) {
+            rows.add(new Row(
+                    "" + each.number(),
+                    each.written(),
+                    "" + each.position(),
+                    each.kind(),
+                    size(each.snapshot().bytes())));
+        }
+        PackedObject packed = object.packed();
+        if (packed != null && bytes(packed) > 0) {
+            rows.add(new Row("-", written(packed), "" + packed.last(), "packed", size(bytes(packed))));
+        }
+        return rows.isEmpty() ? List.of(new Row("-", "", "", "", "")) : rows;
+    }
+
+    private static String written(PackedObject packed) {
+        return Checkpoint.text(Instant.ofEpochMilli(packed.millis()));
+    }
+
+    private static long bytes(PackedObject packed) {
+        PackedObject.Image image = packed.image();
+        return (image == null ? 0 : image.bytes())
+                + packed.records().stream()
+                        .mapToLong(each -> each.data().remaining())
+                        .sum();
     }
 
     private static String journal(@Nullable LoggedObject logged) {
@@ -120,8 +153,15 @@ final class ListCommand implements Callable<Integer> {
         List<Object> checkpoints = new ArrayList<>();
         holding.checkpoints().forEach(each -> checkpoints.add(asMap(each)));
         map.put("checkpoints", checkpoints);
+        PackedObject packed = holding.packed();
+        if (packed != null && bytes(packed) > 0) {
+            map.put(
+                    "packed",
+                    new TreeMap<>(
+                            Map.of("written", written(packed), "position", packed.last(), "bytes", bytes(packed))));
+        }
         LoggedObject logged = holding.logged();
-        if (logged != null) {
+        if (logged != null && logged.first() != 0) {
             Map<String, Object> journal = new LinkedHashMap<>();
             journal.put("first", logged.first());
             journal.put("last", logged.last());

@@ -1,10 +1,14 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.store.RecordReader;
+import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,26 +63,36 @@ final class LogCommand implements Callable<Integer> {
         }
         try (StoreView store = object.view()) {
             PrintWriter out = spec.commandLine().getOut();
-            Holdings holdings = Holdings.of(store);
-            object.select(holdings);
+            Holdings holdings = Holdings.of(store, true);
             LogSelection selection = new LogSelection(holdings, object::fits, from, to);
-            LogSelection shown = last == Integer.MAX_VALUE ? selection : selection.last(last, store);
+            LogSelection shown = last == Integer.MAX_VALUE
+                    ? selection
+                    : selection.last(last, each -> read(holdings, each, any -> {}));
             LogText text = new LogText(out, store.durable());
-            store.read(
-                    store.first(),
-                    new LogReader(
-                            store,
-                            holdings,
-                            shown,
-                            json ? event -> out.println(Json.of(LogJson.of(event))) : text::print));
+            LogReader reader = new LogReader(
+                    store, holdings, shown, json ? event -> out.println(Json.of(LogJson.of(event))) : text::print);
+            read(holdings, reader, reader::forgetUnlessLogged);
             if (!json && !text.printedAny()) {
                 out.println("The journal has no matching entries.");
             }
-            String damage = object.damage(store);
+            String damage = holdings.damage() == null ? object.damage(store) : holdings.damage();
             if (damage != null) {
                 out.println(json ? Json.of(Map.of("type", "damage", "text", damage)) : damage);
             }
             return damage == null ? 0 : Reknit.FOUND;
         }
+    }
+
+    /** Reads the records that packs carry, object by object, and then the log. */
+    private void read(Holdings holdings, RecordReader reader, Consumer<PackedObject> finished) {
+        object.select(holdings, each -> {
+            PackedObject packed = each.packed();
+            if (packed != null && !packed.records().isEmpty()) {
+                holdings.readCarried(packed, reader);
+                finished.accept(packed);
+            }
+        });
+        Store store = holdings.index().store();
+        store.read(store.first(), reader);
     }
 }

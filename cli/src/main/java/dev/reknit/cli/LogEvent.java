@@ -79,6 +79,9 @@ sealed interface LogEvent {
      */
     record Abort(long position, @Nullable Identity object, long call) implements LogEvent {}
 
+    /** The tombstone of an object. */
+    record Removal(long position, Identity object) implements LogEvent {}
+
     /**
      * What became of an atomic unit.
      *

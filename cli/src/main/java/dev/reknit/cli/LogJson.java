@@ -38,7 +38,9 @@ final class LogJson {
             map.put("objects", commit.objects().stream().map(LogJson::object).toList());
             return map;
         }
-        map.put("type", event instanceof LogEvent.Call ? "call" : "mark");
+        map.put(
+                "type",
+                event instanceof LogEvent.Call ? "call" : event instanceof LogEvent.Removal ? "removal" : "mark");
         map.put("name", event.object() == null ? null : event.object().name());
         map.put("key", event.object() == null ? null : event.object().key());
         if (event instanceof LogEvent.Abort abort) {

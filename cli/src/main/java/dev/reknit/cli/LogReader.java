@@ -1,5 +1,6 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.CallShape;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateNode;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the log of a store ({@code docs/format.md}), from its beginning, without the classes of what stands in it. For one thread. */
 final class LogReader implements RecordReader {
@@ -29,11 +31,31 @@ final class LogReader implements RecordReader {
     private final LogSelection selection;
     private final Consumer<LogEvent> events;
     private final Map<Long, Declared> declared = new HashMap<>();
+    private final Map<List<DeclaredMethod>, List<DeclaredMethod>> sharedMethods = new HashMap<>();
     private final LogStates states;
     private boolean running;
 
     /** What the last declaration of an object says, and the classes of arguments that are known. */
-    private record Declared(List<DeclaredMethod> methods, StateTree classes) {}
+    private static final class Declared {
+        List<DeclaredMethod> methods = List.of();
+        final List<byte[]> undecoded = new ArrayList<>(1);
+        private @Nullable StateTree classes;
+
+        /** Decodes them on demand, since most objects log no commands. */
+        StateTree classes() {
+            StateTree tree = classes == null ? new StateTree() : classes;
+            classes = tree;
+            for (byte[] each : undecoded) {
+                try {
+                    tree.record(RecordSink.CLASSES, each);
+                } catch (StateReadException pruned) {
+                    // It follows a declaration that was pruned with the log; calls whose arguments need it say so.
+                }
+            }
+            undecoded.clear();
+            return tree;
+        }
+    }
 
     LogReader(Store store, Holdings holdings, LogSelection selection, Consumer<LogEvent> events) {
         this.holdings = holdings;
@@ -58,6 +80,8 @@ final class LogReader implements RecordReader {
             commit(position, CommitRecord.read(data), isShown);
         } else if (type == RecordType.UNIT) {
             unit(position, UnitRecord.read(data), isShown);
+        } else if (isShown && type == RecordType.OBJECTS) {
+            selection.removed(data).forEach(each -> events.accept(new LogEvent.Removal(position, each)));
         } else if (isShown) {
             long number = data.getLong();
             events.accept(
@@ -70,13 +94,18 @@ final class LogReader implements RecordReader {
     private void declared(long position, ByteBuffer data) {
         Declaration declaration = Declaration.read(data);
         long number = declaration.objectAt(position);
-        Declared before = declared.get(number);
-        StateTree classes = declaration.isAnew() || before == null ? new StateTree() : before.classes;
-        declared.put(number, new Declared(declaration.methods(), classes));
-        try {
-            classes.record(RecordSink.CLASSES, bytes(data));
-        } catch (StateReadException pruned) {
-            // It follows a declaration that was pruned with the log; calls whose arguments need it say so.
+        if (selection.isOfThem(number)) {
+            Declared now = declared.compute(
+                    number, (any, before) -> declaration.isAnew() || before == null ? new Declared() : before);
+            now.methods = sharedMethods.computeIfAbsent(declaration.methods(), same -> same);
+            now.undecoded.add(bytes(data));
+        }
+    }
+
+    /** Frees the declarations of an object whose carried records were read, if the log has no more. */
+    void forgetUnlessLogged(PackedObject object) {
+        if (holdings.named(object.number()) == null) {
+            declared.remove(object.number());
         }
     }
 
@@ -136,7 +165,7 @@ final class LogReader implements RecordReader {
             unreadable = "its declaration is in a pruned part of the journal";
         } else {
             try {
-                arguments = arguments(by.classes, method, bytes(data), ofState);
+                arguments = arguments(by.classes(), method, bytes(data), ofState);
             } catch (StateReadException e) {
                 unreadable = String.valueOf(e.getMessage());
             }

@@ -1,14 +1,18 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
-import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.RecordReader;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +42,9 @@ final class LogSelection {
     }
 
     /** The same, with nothing before the last so many of what is shown. */
-    LogSelection last(int count, Store store) {
-        Deque<Long> last = new ArrayDeque<>();
-        store.read(store.first(), (position, type, data) -> {
+    LogSelection last(int count, Consumer<RecordReader> records) {
+        Queue<Long> last = new PriorityQueue<>();
+        records.accept((position, type, data) -> {
             if (has(position, type, data)) {
                 last.add(position);
                 if (last.size() > count) {
@@ -75,9 +79,17 @@ final class LogSelection {
         return switch (type) {
             case RecordType.CALL, RecordType.RETURNED, RecordType.ABORT ->
                 isOfThem(data.getLong(data.position())) && isBetween(position);
+            case RecordType.OBJECTS -> isBetween(position) && !removed(data).isEmpty();
             case RecordType.RUN -> isBetween(position);
             default -> false;
         };
+    }
+
+    /** Returns the selected objects whose tombstones are in a record. */
+    List<Identity> removed(ByteBuffer data) {
+        List<Identity> all = new ArrayList<>();
+        CheckpointDirectory.forEachRemoved(data.duplicate(), (identity, numbers) -> all.add(identity));
+        return all.stream().filter(objects).toList();
     }
 
     boolean isOfThem(long number) {

@@ -4,6 +4,9 @@ import dev.reknit.cli.LogEvent.Change;
 import dev.reknit.cli.LogEvent.Changed;
 import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
+import dev.reknit.runtime.durable.lifecycle.ObjectSource;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateChanges;
 import dev.reknit.runtime.encoding.StateReadException;
@@ -16,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -24,10 +28,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Follows the states of the selected objects through a log, to find the changes of each commit. For one thread. */
 final class LogStates {
+    /** The states of further objects are read again when they are needed. */
+    private static final int MAX_STATES = 5_000;
+
     private final Store store;
     private final Holdings holdings;
     private final LongPredicate selected;
-    private final Map<Long, Followed> states = new HashMap<>();
+    private final Map<Long, Followed> states = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Long, Parts> undecided = new HashMap<>();
 
     private static final class Followed {
@@ -124,6 +131,9 @@ final class LogStates {
             List<Change> changes = advance(state, step, isShown);
             state.position = step.position;
             states.put(step.object, state);
+            if (states.size() > MAX_STATES) {
+                states.remove(states.keySet().iterator().next());
+            }
             return new Changed(identity, changes, "");
         } catch (StateReadException | StoreException | CannotException damaged) {
             states.remove(step.object);
@@ -137,11 +147,36 @@ final class LogStates {
             return state;
         }
         StoredObject object = holdings.object(identity);
-        return object.checkpoints().stream()
-                .filter(each -> each.position() >= step.base && each.position() < step.position)
+        Checkpoint file = object.checkpoints().stream()
+                .filter(each -> each.position() < step.position)
                 .reduce((older, newer) -> newer)
-                .map(each -> new Followed(object.read(store, each)))
                 .orElse(null);
+        StateTree[] tree = {new StateTree()};
+        long start = file == null ? 0 : file.position();
+        // Not the object's current entry, which a later removal hides.
+        PackedObject packed = holdings.packs().find(identity);
+        PackedObject.Image image = packed == null || packed.number() != step.object ? null : packed.image();
+        if (packed != null && image != null && packed.floor() >= start && packed.floor() < step.position) {
+            image.forEach(tree[0]::record);
+            start = packed.floor();
+        } else if (file != null) {
+            tree[0] = object.read(store, file);
+        }
+        if (start < step.base) {
+            ObjectSource source = holdings.index().source(identity, holdings.packs());
+            LoggedCheckpoints changes = new LoggedCheckpoints(
+                    source.logged(),
+                    start,
+                    () -> tree[0] = new StateTree(),
+                    (type, bytes) -> tree[0].record(type, bytes));
+            source.read(start, step.position - 1, (position, type, data) -> {
+                if (position < step.position) {
+                    changes.read(position, type, data);
+                }
+            });
+            start = changes.position();
+        }
+        return start < step.base ? null : new Followed(tree[0]);
     }
 
     private static @Nullable List<Change> advance(Followed state, Step step, boolean isShown) {

@@ -79,6 +79,9 @@ final class LogText {
     }
 
     private static String text(LogEvent event) {
+        if (event instanceof LogEvent.Removal removal) {
+            return Texts.object(removal.object()) + " is removed";
+        }
         if (event instanceof LogEvent.Run run) {
             return text(run);
         }

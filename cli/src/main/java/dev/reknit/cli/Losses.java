@@ -1,6 +1,8 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.Declaration;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.store.Repair;
@@ -8,7 +10,6 @@ import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.store.Verification;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,34 +33,55 @@ final class Losses {
     private final Map<Identity, Long> births = new HashMap<>();
     private final Set<Long> marked = new HashSet<>();
 
-    private Losses(StoreView store, Verification found, Repair.Plan plan) {
+    /** The positions of the tombstones that the repair discards. */
+    private final Map<Identity, Long> removals = new TreeMap<>(Identity.ORDER);
+
+    Losses(StoreView store, Holdings holdings, Verification found, Repair.Plan plan) {
         this.plan = plan;
+        this.holdings = holdings;
         found.snapshots().stream().map(Snapshot::number).forEach(whole::add);
-        holdings = Holdings.of(store);
         store.readAll(this::note);
     }
 
-    /** In sentences; empty if no object loses anything that is known. */
-    static List<String> of(StoreView store, Verification found, Repair.Plan plan) {
-        Losses losses = new Losses(store, found, plan);
-        Map<Identity, StoredObject> objects =
-                new TreeMap<>(Comparator.comparing(Identity::name).thenComparing(each -> String.valueOf(each.key())));
-        losses.holdings.all().forEach(each -> objects.put(each.identity(), each));
-        losses.calls
-                .keySet()
-                .forEach(each -> objects.putIfAbsent(each, new StoredObject(each.name(), each.key(), List.of(), null)));
-        List<String> told = new ArrayList<>();
-        for (StoredObject each : objects.values()) {
-            String loss = losses.of(each);
-            if (loss != null) {
-                told.add(loss);
-            }
+    /** In sentences; empty if no object loses anything that is known. {@link PackRepair} covers damaged packs. */
+    List<String> sentences() {
+        if (!holdings.index().finder().missing().isEmpty()) {
+            return List.of();
         }
-        return told;
+        Set<Identity> objects = new TreeSet<>(Identity.ORDER);
+        objects.addAll(holdings.unpacked());
+        objects.addAll(calls.keySet());
+        removed().forEach(objects::remove);
+        return objects.stream()
+                .filter(each -> !holdings.isInDamagedBlock(each))
+                .map(each -> of(holdings.object(each)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Returns the objects that have to be removed again, because the repair discards their tombstones. */
+    List<Identity> removed() {
+        return removals.entrySet().stream()
+                .filter(each -> !isKept(births.getOrDefault(each.getKey(), 0L)))
+                .filter(each -> holdings.index().files().of(each.getKey()).stream()
+                        .allMatch(file -> file.position() < each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private void note(long position, int type, ByteBuffer data) {
-        if (type == RecordType.DECLARATION) {
+        if (position <= holdings.packs().position()) {
+            return;
+        }
+        if (type == RecordType.OBJECTS) {
+            CheckpointDirectory.forEachRemoved(data, (identity, numbers) -> {
+                calls.remove(identity);
+                births.remove(identity);
+                if (!isKept(position)) {
+                    removals.put(identity, position);
+                }
+            });
+        } else if (type == RecordType.DECLARATION) {
             Declaration declaration = Declaration.read(data);
             Identity identity = new Identity(declaration.name(), declaration.key());
             long number = declaration.objectAt(position);
@@ -88,10 +110,12 @@ final class Losses {
     private @Nullable String of(StoredObject holding) {
         Checkpoint base = base(holding);
         Long birth = births.get(holding.identity());
-        boolean fromBirth = base == null && birth != null && isKept(birth);
+        PackedObject packed = holding.packed();
+        boolean fromPack = packed != null && packed.isSelfContained();
+        boolean fromBirth = birth != null && isKept(birth);
         NavigableSet<Long> known = calls.getOrDefault(holding.identity(), new TreeSet<>());
         boolean anyKept = known.stream().anyMatch(this::isKept);
-        if (base == null && !fromBirth) {
+        if (base == null && !fromBirth && !fromPack) {
             return "no intact checkpoint of " + holding + " is left, nor its first call: "
                     + (anyKept
                             ? "it cannot be recovered, and its constructor will throw"
@@ -101,9 +125,9 @@ final class Losses {
         List<Long> lost = needed.stream()
                 .filter(each -> !isKept(each) && !marked.contains(each))
                 .toList();
-        boolean older = !holding.checkpoints().isEmpty()
-                && base != holding.checkpoints().get(holding.checkpoints().size() - 1);
-        String from = base == null ? "its first call" : "checkpoint " + base.number();
+        List<Checkpoint> usable = usable(holding);
+        boolean older = !usable.isEmpty() && !usable.get(usable.size() - 1).equals(base);
+        String from = base != null ? "checkpoint " + base.number() : fromPack ? "its packed state" : "its first call";
         if (lost.isEmpty()) {
             return older
                     ? holding + " continues from " + from
@@ -120,8 +144,15 @@ final class Losses {
                 : holding + " loses " + them + "; it continues from " + from;
     }
 
+    private static List<Checkpoint> usable(StoredObject holding) {
+        PackedObject packed = holding.packed();
+        return holding.checkpoints().stream()
+                .filter(each -> packed == null || packed.continues(each.snapshot()))
+                .toList();
+    }
+
     private @Nullable Checkpoint base(StoredObject holding) {
-        List<Checkpoint> all = holding.checkpoints();
+        List<Checkpoint> all = usable(holding);
         for (int i = all.size() - 1; i >= 0; i--) {
             if (isWhole(holding, all.get(i))) {
                 return all.get(i);

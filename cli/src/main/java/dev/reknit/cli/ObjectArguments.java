@@ -1,9 +1,12 @@
 package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
@@ -42,16 +45,42 @@ final class ObjectArguments extends StoreArguments {
                 + ". All of them: reknit list " + Texts.argument(all.text()));
     }
 
-    /** All that fit; none only if the store has none and none is asked for. */
-    List<StoredObject> select(Holdings holdings) {
-        List<StoredObject> all = holdings.all();
-        List<StoredObject> fitting =
-                all.stream().filter(each -> fits(each.identity())).toList();
-        if (fitting.isEmpty() && name != null) {
-            throw new CannotException("There is no object " + name + (key == null ? "" : " " + Texts.quoted(key))
-                    + " in this store. " + instead(all));
+    /** Passes on all that fit, in order; none only if the store has none and none is asked for. */
+    void select(Holdings holdings, Consumer<StoredObject> to) {
+        if (name == null) {
+            holdings.all().forEach(to);
+            return;
         }
-        return fitting;
+        boolean any = false;
+        for (String each : holdings.names()) {
+            Identity first = new Identity(each, key);
+            if (fits(first)) {
+                Iterator<StoredObject> rest = holdings.from(first)
+                        .takeWhile(next -> next.name().equals(each) && fits(next.identity()))
+                        .iterator();
+                any |= rest.hasNext();
+                rest.forEachRemaining(to);
+            }
+        }
+        if (!any) {
+            String instead = instead(holdings);
+            throw new CannotException("There is no " + (holdings.damage() == null ? "" : "readable ") + "object " + name
+                    + (key == null ? "" : " " + Texts.quoted(key)) + " in this store. "
+                    + Objects.requireNonNullElse(holdings.damage(), instead));
+        }
+    }
+
+    /** The first few of some objects, and their number. */
+    private static final class Sample implements Consumer<StoredObject> {
+        final List<StoredObject> first = new ArrayList<>();
+        long count;
+
+        @Override
+        public void accept(StoredObject object) {
+            if (count++ < MOST_NAMED) {
+                first.add(object);
+            }
+        }
     }
 
     /** Whether an object is one that the command is about. */
@@ -60,18 +89,20 @@ final class ObjectArguments extends StoreArguments {
                 && (key == null || key.equals(identity.key()));
     }
 
-    private String instead(List<StoredObject> all) {
-        List<StoredObject> ofThatKey = all.stream()
-                .filter(each -> key == null && Objects.equals(each.key(), name))
-                .toList();
-        if (ofThatKey.isEmpty()) {
+    private String instead(Holdings holdings) {
+        Sample all = new Sample();
+        Sample ofThatKey = new Sample();
+        holdings.all().forEach(each -> {
+            all.accept(each);
+            if (key == null && Objects.equals(each.key(), name)) {
+                ofThatKey.accept(each);
+            }
+        });
+        if (ofThatKey.count == 0) {
             return there(all);
         }
         return name + " is a key: "
-                + ofThatKey.stream()
-                        .limit(MOST_NAMED)
-                        .map(each -> command("show", each))
-                        .collect(Collectors.joining(", or "))
+                + ofThatKey.first.stream().map(each -> command("show", each)).collect(Collectors.joining(", or "))
                 + ".";
     }
 
@@ -82,28 +113,28 @@ final class ObjectArguments extends StoreArguments {
                 + ofKey;
     }
 
-    private String there(List<StoredObject> holdings) {
-        if (holdings.isEmpty()) {
+    private String there(Sample objects) {
+        if (objects.count == 0) {
             return "The store has no object at all.";
         }
-        String more = holdings.size() <= MOST_NAMED
+        String more = objects.count <= MOST_NAMED
                 ? "."
-                : ", and " + (holdings.size() - MOST_NAMED) + " more: reknit list "
-                        + Texts.argument(place().toString());
-        return (holdings.size() == 1 ? "There is only " : "There are: ")
-                + holdings.stream()
-                        .limit(MOST_NAMED)
-                        .map(StoredObject::toString)
-                        .collect(Collectors.joining(", "))
+                : ", and " + (objects.count - MOST_NAMED) + " more: reknit list " + Texts.argument(place().toString());
+        return (objects.count == 1 ? "There is only " : "There are: ")
+                + objects.first.stream().map(StoredObject::toString).collect(Collectors.joining(", "))
                 + more;
     }
 
     /** The only one that fits. */
     StoredObject one(Holdings holdings) {
-        List<StoredObject> fitting = select(holdings);
-        if (fitting.size() == 1) {
-            return fitting.get(0);
+        Sample fitting = new Sample();
+        select(holdings, fitting);
+        if (fitting.count == 1) {
+            return fitting.first.get(0);
         }
-        throw new CannotException((fitting.isEmpty() ? "" : "Which object? ") + there(fitting));
+        throw new CannotException(
+                fitting.count == 0
+                        ? Objects.requireNonNullElse(holdings.damage(), there(fitting))
+                        : "Which object? " + there(fitting));
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of an object that a command shows, and where it comes from.
  *
- * @param checkpoint the file that it starts from; null if the log has all of it
+ * @param checkpoint the file that it starts from; null if it starts from a pack or the log
  * @param commits how many commits of the log follow that file
  * @param pendingCommands how many acknowledged calls it lacks, because only the application can replay them
  */
@@ -105,7 +105,8 @@ record ObjectState(
         String log = commits == 0
                 ? ""
                 : (checkpoint == null ? "" : " and ") + commits + (commits == 1 ? " commit" : " commits");
-        return Texts.object(identity) + ", " + file + log + ", position " + position;
+        return Texts.object(identity) + ", " + (checkpoint == null && commits == 0 ? "packed" : file + log)
+                + ", position " + position;
     }
 
     Map<String, @Nullable Object> asMap() {

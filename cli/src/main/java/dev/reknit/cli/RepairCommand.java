@@ -4,6 +4,7 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.durable.BackupTarget;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.LostObjects;
+import dev.reknit.runtime.durable.compaction.PackSalvage;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +61,11 @@ final class RepairCommand implements Callable<Integer> {
             description = "A repository with backups of the store, to repair it from.")
     private @Nullable BackupTarget backups;
 
+    @Option(
+            names = "--keep-older",
+            description = "Keeps older states of the objects in a damaged or missing pack. Removed objects may return.")
+    private boolean keepsOlder;
+
     @Option(names = "--json", description = "Prints one JSON object; never prompts, and changes nothing without --yes.")
     private boolean json;
 
@@ -77,16 +84,17 @@ final class RepairCommand implements Callable<Integer> {
             }
             Findings before = Findings.of(folder, arguments.keys());
             Verification found = before.verification();
-            Repair.Plan plan = found.isDamaged() ? Repair.plan(folder, found) : null;
-            List<String> losses = plan == null ? List.of() : losses(found, plan);
+            Work work = before.isDamaged() ? plan(folder, found) : new Work(null, null, List.of(), List.of());
+            Repair.Plan plan = work.plan;
+            List<String> losses = work.losses;
             if (!json) {
                 VerifyCommand.print(before, place, out);
             }
             if (!json && plan != null) {
-                print(found, plan, losses, out);
+                print(found, plan, work, out);
             }
             boolean repairing = plan != null && (yes || !json && isWanted(out));
-            Repair.Report report = repairing ? Repair.of(folder) : null;
+            Repair.Report report = repairing ? repair(folder, work) : null;
             boolean isWhole = report == null ? plan == null : !report.after().isDamaged();
             Findings after = report == null ? before : Findings.of(folder, arguments.keys());
             List<Identity> lost = isWhole ? after.lost() : List.of();
@@ -144,24 +152,68 @@ final class RepairCommand implements Callable<Integer> {
 
     /** Has the store miss nothing any more. */
     private void giveUp(Folder folder, List<Identity> lost) {
-        FolderStoreSettings settings = new FolderStoreSettings(LogSettings.DEFAULTS, arguments.keys(), false);
-        try (FolderStore store = FolderStore.open(folder, settings)) {
+        try (FolderStore store = FolderStore.open(folder, settings())) {
             LostObjects.giveUp(store, lost);
         }
     }
 
-    /** What is encrypted can be repaired, but not looked into, without its keys. */
-    private List<String> losses(Verification found, Repair.Plan plan) {
-        try (StoreView view = arguments.view()) {
-            return Losses.of(view, found, plan);
+    private FolderStoreSettings settings() {
+        return new FolderStoreSettings(LogSettings.DEFAULTS, arguments.keys(), false);
+    }
+
+    /**
+     * The steps of a repair.
+     *
+     * @param plan null if no file needs a repair
+     * @param packs null if they are intact
+     * @param removed the objects whose tombstones are in a discarded part of the journal
+     */
+    private record Work(
+            Repair.@Nullable Plan plan, @Nullable PackRepair packs, List<String> losses, List<Identity> removed) {}
+
+    /** An encrypted journal can be repaired, but not read, without its keys. */
+    private Work plan(Folder folder, Verification found) {
+        Repair.Plan plan = found.isDamaged() ? Repair.plan(folder, found) : null;
+        try (StoreView view = StoreView.of(folder, new GivenKeys(arguments.keys()))) {
+            Holdings holdings = Holdings.of(view);
+            PackRepair packs = PackSalvage.isNeeded(holdings.index(), found.snapshots())
+                    ? new PackRepair(holdings.index(), keepsOlder)
+                    : null;
+            plan = packs == null ? plan : packs.plan(folder, found);
+            if (plan == null) {
+                return new Work(null, null, List.of(), List.of());
+            }
+            Losses losses = new Losses(view, holdings, found, plan);
+            List<String> sentences = new ArrayList<>(packs == null ? List.of() : packs.losses());
+            sentences.addAll(losses.sentences());
+            return new Work(plan, packs, sentences, losses.removed());
         } catch (CannotException noKeys) {
-            return List.of("the losses of each object cannot be determined without the keys: --key-file FILE or"
-                    + " --key-variable NAME");
+            String remedy = " without the keys: --key-file FILE or --key-variable NAME";
+            if (found.flaws().stream().anyMatch(each -> each.file().endsWith(".snapshot"))) {
+                throw new CannotException(
+                        "Nothing was changed: a damaged file may be a pack of many objects, which cannot be salvaged"
+                                + remedy);
+            }
+            return new Work(plan, null, List.of("the losses of each object cannot be determined" + remedy), List.of());
         }
     }
 
-    private static void print(Verification found, Repair.Plan plan, List<String> losses, PrintWriter out) {
+    private Repair.Report repair(Folder folder, Work work) {
+        Repair.Report report = work.packs == null ? Repair.of(folder) : work.packs.run(folder, settings());
+        if (!work.removed.isEmpty()) {
+            try (FolderStore store = FolderStore.open(ForwardingFolder.borrow(folder), settings())) {
+                LostObjects.remove(store, work.removed);
+            }
+        }
+        return report;
+    }
+
+    private static void print(Verification found, Repair.Plan plan, Work work, PrintWriter out) {
+        List<String> losses = work.losses;
         out.println("Repairing it means:");
+        if (work.packs != null) {
+            out.println("- the intact blocks of the packs are written to a new pack, with a new index");
+        }
         plan.files().forEach(each -> out.println("- " + each + " is discarded; a copy stays as " + each + ".damaged"));
         if (plan.last() < plan.first()) {
             out.println("- the journal restarts at position " + plan.first() + ", and all its entries are discarded");

@@ -41,7 +41,7 @@ final class ShowCommand implements Callable<Integer> {
     public Integer call() {
         try (StoreView store = object.view()) {
             PrintWriter out = spec.commandLine().getOut();
-            Holdings holdings = Holdings.of(store);
+            Holdings holdings = Holdings.of(store, when.isPast());
             StoredObject holding = object.one(holdings);
             ObjectState shown = when.of(store, holdings, holding);
             holdings.reportDoubts(List.of(holding), spec.commandLine().getErr());

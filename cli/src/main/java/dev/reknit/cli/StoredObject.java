@@ -2,6 +2,7 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.ReplicaCheckpoints;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.encoding.StateTree;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.Store;
@@ -15,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param key null if it has none
  * @param checkpoints from the oldest
  * @param logged what the journal has; null for nothing
+ * @param packed its entry in a pack; null for none
  */
 record StoredObject(
         String name,
         @Nullable String key,
         List<Checkpoint> checkpoints,
-        @Nullable LoggedObject logged) {
+        @Nullable LoggedObject logged,
+        @Nullable PackedObject packed) {
     Identity identity() {
         return new Identity(name, key);
     }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * What a store has beyond that which the other place has of it.
  *
  * @param reach the last position that both have
- * @param calls journaled and atomic ones
+ * @param calls journaled and atomic ones, and removals
  * @param checkpoints the numbers of those that may have more
  */
 record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
@@ -27,6 +27,7 @@ record StrandedCalls(long reach, long calls, List<Long> checkpoints) {
         long[] calls = {0};
         store.read(store.first(), new LogReader(store, holdings, later, event -> {
             if (event instanceof LogEvent.Call call && call.mark() == null
+                    || event instanceof LogEvent.Removal
                     || event instanceof LogEvent.Commit commit && commit.method() != null
                     || event instanceof LogEvent.Unit unit && unit.unit().kind().isKept()) {
                 calls[0]++;

@@ -8,6 +8,7 @@ import java.util.List;
 final class Table {
     private final List<List<String>> rows = new ArrayList<>();
     private final List<Boolean> numeric = new ArrayList<>();
+    private final List<Integer> widths = new ArrayList<>();
 
     /** Creates one with a header; the columns whose names begin with {@code >} are of numbers, and aligned to the right. */
     Table(String... columns) {
@@ -15,6 +16,7 @@ final class Table {
         for (String each : columns) {
             boolean right = each.startsWith(">");
             numeric.add(right);
+            widths.add(0);
             header.add(right ? each.substring(1) : each);
         }
         rows.add(header);
@@ -24,14 +26,15 @@ final class Table {
         rows.add(List.of(cells));
     }
 
+    /** Prints the rows that were added since the last time. Columns never get narrower. */
     void print(PrintWriter out) {
-        List<Integer> widths = new ArrayList<>();
         for (int column = 0; column < numeric.size(); column++) {
             int index = column;
-            widths.add(rows.stream()
-                    .mapToInt(each -> Texts.columns(each.get(index)))
-                    .max()
-                    .orElse(0));
+            widths.set(
+                    column,
+                    rows.stream()
+                            .mapToInt(each -> Texts.columns(each.get(index)))
+                            .reduce(widths.get(column), Math::max));
         }
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
@@ -42,5 +45,6 @@ final class Table {
             }
             out.println(line.toString().stripTrailing());
         }
+        rows.clear();
     }
 }

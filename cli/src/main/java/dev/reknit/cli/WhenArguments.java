@@ -37,6 +37,10 @@ final class WhenArguments {
         return ObjectState.of(store, holding, holding.checkpoint(checkpoint));
     }
 
+    boolean isPast() {
+        return at != null;
+    }
+
     boolean isCheckpoint() {
         return checkpoint != null;
     }

@@ -4,18 +4,21 @@ import dev.reknit.runtime.durable.checkpoint.CheckpointDirectory;
 import dev.reknit.runtime.durable.checkpoint.CheckpointIndex;
 import dev.reknit.runtime.durable.checkpoint.MissingCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
-import dev.reknit.runtime.journal.LogIndex;
+import dev.reknit.runtime.durable.lifecycle.ObjectSource;
+import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.store.Flaw;
-import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects that had checkpoints, and of which a store has nothing that they could be recovered from. They are refused until copies of the files are put
@@ -25,22 +28,30 @@ import java.util.Set;
  */
 public final class LostObjects {
     private final Store store;
-    private final LogIndex index = new LogIndex();
-    private final CheckpointDirectory directory = new CheckpointDirectory(index);
-    private final CheckpointIndex checkpointIndex = new CheckpointIndex();
-
-    /** The numbers of checkpoints that are there and cannot be told for any object's. */
-    private final Set<Long> damaged = new HashSet<>();
+    private final StoreIndex index;
+    private final CheckpointDirectory directory;
+    private final CheckpointIndex checkpointIndex;
+    private final Set<Identity> renamed = new HashSet<>();
+    private final List<MissingCheckpoint> missing;
 
     private LostObjects(Store store) {
         this.store = store;
-        look();
+        index = new StoreIndex(store).build(file -> {}, (position, type, data) -> {});
+        directory = index.directory();
+        checkpointIndex = index.files();
+        directory
+                .all()
+                .forEach((identity, entry) -> entry.formerNames().forEach(former -> {
+                    renamed.add(identity.named(former));
+                    checkpointIndex.pass(identity.named(former), identity);
+                }));
+        missing = index.missingCheckpoints();
     }
 
     /**
      * What is wrong with the objects of a store beyond the bytes of its files.
      *
-     * @param missing the checkpoints that the log says are there and that are not
+     * @param missing the checkpoints and packs that the log says are there and that are not
      * @param lost the objects that cannot be recovered
      */
     public record Findings(List<Flaw> missing, List<Identity> lost) {}
@@ -52,10 +63,11 @@ public final class LostObjects {
      */
     public static Findings findings(Store store) {
         LostObjects all = new LostObjects(store);
-        List<Flaw> missing = MissingCheckpoint.in(all.directory, all.checkpointIndex, all.damaged).stream()
-                .map(MissingCheckpoint::flaw)
-                .toList();
-        return new Findings(missing, all.find());
+        List<Flaw> packs = all.index.finder().missing();
+        // Without all packs, it is unknown which files an object needs.
+        return packs.isEmpty()
+                ? new Findings(all.missing.stream().map(MissingCheckpoint::flaw).toList(), all.find())
+                : new Findings(packs, List.of());
     }
 
     /**
@@ -75,12 +87,9 @@ public final class LostObjects {
      */
     public static void giveUp(Store store, List<Identity> lost) {
         LostObjects all = new LostObjects(store);
-        for (Identity each : lost) {
-            all.checkpointIndex.of(each).forEach(left -> store.deleteSnapshot(left.snapshot()));
-        }
-        CheckpointDirectory.giveUp(store, lost);
+        all.remove(lost);
         Set<Identity> owners = new LinkedHashSet<>();
-        MissingCheckpoint.in(all.directory, all.checkpointIndex, all.damaged).forEach(each -> owners.add(each.owner()));
+        all.missing.forEach(each -> owners.add(each.owner()));
         owners.removeAll(lost);
         owners.forEach(all::missNone);
     }
@@ -98,42 +107,56 @@ public final class LostObjects {
         store.awaitDurable(directory.enter(store, owner, 0, left));
     }
 
-    private void look() {
-        for (Snapshot each : store.snapshots()) {
-            try {
-                store.readHead(
-                        each,
-                        (number, type, data) ->
-                                checkpointIndex.add(new StoredCheckpoint(each, CheckpointHeader.read(data))));
-            } catch (StoreCorruptException unreadable) {
-                damaged.add(each.number());
-            }
+    /** Removes objects from a store that no application has open. */
+    public static void remove(Store store, List<Identity> objects) {
+        new LostObjects(store).remove(objects);
+    }
+
+    private void remove(List<Identity> objects) {
+        long last = 0;
+        for (Identity each : objects) {
+            last = appendTombstone(each);
         }
-        store.read(store.first(), (position, type, data) -> {
-            index.read(position, type, data.duplicate());
-            directory.read(position, type, data);
-        });
-        directory
-                .all()
-                .forEach((identity, entry) ->
-                        entry.formerNames().forEach(former -> checkpointIndex.pass(identity.named(former), identity)));
+        store.awaitDurable(last);
+        objects.forEach(each -> checkpointIndex.of(each).forEach(left -> store.deleteSnapshot(left.snapshot())));
+    }
+
+    private long appendTombstone(Identity identity) {
+        long number = index.source(identity, index.leases().current()).number();
+        Map<Identity, Set<Long>> names = new LinkedHashMap<>();
+        names.put(identity, number == 0 ? Set.of() : Set.of(number));
+        index.resolver().aliases(identity).forEach(each -> names.put(each, Set.of()));
+        return directory.giveUp(store, names, false);
     }
 
     private List<Identity> find() {
-        List<Identity> lost = new ArrayList<>();
-        for (Map.Entry<Identity, CheckpointDirectory.Entry> each :
-                directory.all().entrySet()) {
-            if (isLost(each.getKey(), each.getValue())) {
-                lost.add(each.getKey());
+        Set<Identity> needFiles = new LinkedHashSet<>(directory.all().keySet());
+        index.leases().current().forEachIntact(each -> {
+            if (!each.isSelfContained() && !renamed.contains(each.identity())) {
+                needFiles.add(each.identity());
             }
-        }
-        return lost;
+        });
+        return needFiles.stream().filter(this::isLost).toList();
     }
 
-    private boolean isLost(Identity identity, CheckpointDirectory.Entry entry) {
-        LoggedObject logged = index.find(entry.number());
-        return (logged == null || !logged.isWhole())
-                && checkpointIndex.of(identity).stream().noneMatch(this::isWhole);
+    private boolean isLost(Identity identity) {
+        ObjectSource source;
+        try {
+            source = index.source(identity, index.leases().current());
+        } catch (StoreCorruptException damagedBlock) {
+            return false; // Verification reports the pack, and its repair decides.
+        }
+        return needsFile(identity, source.packed())
+                && source.files().stream().noneMatch(each -> source.continues(each) && isWhole(each));
+    }
+
+    private boolean needsFile(Identity identity, @Nullable PackedObject packed) {
+        if (packed != null) {
+            return !packed.isSelfContained();
+        }
+        CheckpointDirectory.Entry entry = directory.find(identity);
+        LoggedObject logged = entry == null ? null : index.log().find(entry.number());
+        return entry != null && (logged == null || !logged.isWhole());
     }
 
     private boolean isWhole(StoredCheckpoint generation) {

@@ -3,13 +3,15 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.EncodedRecords;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.compaction.ObjectCompaction;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
+import dev.reknit.runtime.durable.lifecycle.ObjectSource;
 import dev.reknit.runtime.durable.lifecycle.SharedObjects;
+import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.durable.replica.ReplicaImage;
 import dev.reknit.runtime.encoding.FieldNotes;
 import dev.reknit.runtime.encoding.GraphMerge;
 import dev.reknit.runtime.encoding.StateHash;
-import dev.reknit.runtime.journal.LoggedObject;
 import dev.reknit.runtime.state.Digest;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
@@ -20,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +35,6 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     public static final int CALL = 5;
 
     private final DurableStore store;
-
-    /** The hash of the last record of each object, by its position; filled on first use. */
-    private final Map<Long, Integer> recordHashes = new HashMap<>();
 
     /** Reads which objects a store has. Closing this leaves the store open. */
     public ReplicaCheckpoints(String name, Store from, Environment environment) {
@@ -67,15 +65,27 @@ public final class ReplicaCheckpoints implements AutoCloseable {
     /** All objects, and for each whether it can be {@linkplain #read read}. The others have a journal that only their class can run. */
     public Map<Member, Boolean> objects() {
         Map<Member, Boolean> all = new HashMap<>();
-        store.identities().forEach(each -> all.put(SharedObjects.member(each), chain(each) != null));
+        store.identities().forEach(each -> all.put(SharedObjects.member(each), isReadable(compact(each))));
         return all;
     }
 
-    /** An object of which the checkpoints have all. */
+    /** Reads an object that needs no replay, from its files, its entry in a pack and the log. */
     public Saved read(Member object) {
-        List<StoredCheckpoint> chain = Objects.requireNonNull(chain(identity(object)));
+        return read(compact(identity(object)));
+    }
+
+    private Saved read(PackedObject object) {
+        if (!isReadable(object)) {
+            throw new IllegalArgumentException(object.identity() + " can only be recovered by its class");
+        }
         EncodedRecords records = new EncodedRecords();
         List<TimedCall> later = new ArrayList<>();
+        PackedObject.Image image = object.image();
+        if (image != null) {
+            image.forEach((type, bytes) -> records.record(type, bytes, bytes.length));
+            return saved(image.hash(), image.root(), records, later);
+        }
+        List<StoredCheckpoint> chain = Objects.requireNonNull(chain(object.identity()));
         for (StoredCheckpoint each : chain) {
             store.store().readSnapshot(each.snapshot(), (number, type, data) -> {
                 long millis = type == CALL ? data.getLong() : 0;
@@ -89,60 +99,56 @@ public final class ReplicaCheckpoints implements AutoCloseable {
             });
         }
         CheckpointHeader newest = chain.get(chain.size() - 1).header();
-        return new Saved(
-                new ReplicaImage(newest.hash(), newest.root(), withoutEdits(records, newest.root()), FieldNotes.NONE)
-                        .bytes(),
-                0,
-                later);
+        return saved(newest.hash(), newest.root(), records, later);
     }
 
-    /** A member of the cluster may run a release that cannot read edits. */
-    private static EncodedRecords withoutEdits(EncodedRecords records, long root) {
+    /** Merges the records, since a member of the cluster may run a release that cannot read edits. */
+    private static Saved saved(long hash, long root, EncodedRecords records, List<TimedCall> later) {
         GraphMerge merge = new GraphMerge();
         records.forEach(merge::record);
-        if (!merge.hasEdits()) {
-            return records;
-        }
         EncodedRecords merged = new EncodedRecords();
         merge.keep(root);
         merge.writeWithoutRevisions(merged);
-        return merged;
+        return new Saved(new ReplicaImage(hash, root, merged, FieldNotes.NONE).bytes(), 0, later);
+    }
+
+    /** Needs no lease, since nothing compacts this store. */
+    private ObjectSource source(Identity identity) {
+        return store.contents().source(identity, store.contents().leases().current());
+    }
+
+    private PackedObject compact(Identity identity) {
+        return new ObjectCompaction(identity, source(identity), store.store().durable(), true)
+                .run(Long.MAX_VALUE, false);
+    }
+
+    private boolean isReadable(PackedObject object) {
+        return object.records().isEmpty()
+                && (object.image() != null || chain(object.identity()) != null)
+                && store.index().units().inDoubt().stream()
+                        .flatMap(each -> each.parts().stream())
+                        .noneMatch(each -> each.object() == object.number());
     }
 
     private @Nullable List<StoredCheckpoint> chain(Identity identity) {
-        List<StoredCheckpoint> newestFirst = store.checkpointIndex().of(identity);
-        if (newestFirst.isEmpty()) {
-            return null;
-        }
-        StoredCheckpoint newest = newestFirst.get(0);
-        boolean hasAll = LongStream.of(
-                        newest.header().number(), store.index().numberOf(identity.name(), identity.key()))
-                .mapToObj(store.index()::find)
-                .allMatch(logged -> logged == null || logged.last() <= newest.position());
-        return hasAll ? store.checkpointIndex().chain(newest) : null;
+        ObjectSource source = source(identity);
+        List<StoredCheckpoint> files = source.files();
+        return files.isEmpty() || !source.continues(files.get(0)) ? null : source.chain(files.get(0));
     }
 
-    /** Returns a hash of the identity and data of an object, which is the same for copies of the store. */
+    /** Returns a hash of an object's identity and data. Copying, opening and compacting the store do not change it. */
     public long fingerprint(Member object) {
         long hash = Digest.mix(Digest.of(object.name()), Digest.of(object.key()));
-        if (chain(identity(object)) != null) {
-            Saved saved = read(object);
+        PackedObject compacted = compact(identity(object));
+        if (isReadable(compacted)) {
+            Saved saved = read(compacted);
             return Digest.mix(
                     Digest.mix(hash, hash(saved.state()).value()), saved.later().size());
         }
-        if (recordHashes.isEmpty()) {
-            store.identities().forEach(each -> recordHashes.put(lastRecord(each), 0));
-            store.store()
-                    .read(
-                            store.store().first(),
-                            (position, type, data) -> recordHashes.replace(position, data.hashCode()));
-        }
-        return Digest.mix(hash, recordHashes.getOrDefault(lastRecord(identity(object)), 0));
-    }
-
-    private long lastRecord(Identity identity) {
-        LoggedObject logged = store.index().find(store.index().numberOf(identity.name(), identity.key()));
-        return logged == null ? 0 : logged.last();
+        List<PackedObject.Carried> records = compacted.records();
+        return Digest.mix(
+                hash,
+                records.isEmpty() ? 0 : records.get(records.size() - 1).data().hashCode());
     }
 
     /** Erases objects from all files of the store. */

@@ -5,6 +5,7 @@ import dev.reknit.runtime.event.StoreCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 
@@ -71,9 +72,17 @@ public final class Repair {
      * @throws StoreException if a file cannot be read or written; the store is then as damaged as before, or less
      */
     public static Report of(Folder folder) {
+        return of(folder, List.of());
+    }
+
+    /** Repairs a store, after setting aside some files that the caller has replaced. */
+    public static Report of(Folder folder, Collection<String> replaced) {
         try {
-            Verification before = Verification.of(folder);
             Repair repair = new Repair(folder);
+            for (String each : replaced) {
+                repair.setAside(each);
+            }
+            Verification before = Verification.of(folder);
             if (before.isDamaged()) {
                 repair.snapshots(before);
                 repair.log(before);

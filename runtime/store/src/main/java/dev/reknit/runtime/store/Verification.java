@@ -59,13 +59,26 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         List<Snapshot> whole = whole(folder, SnapshotFile.Extent.ALL, reading, flaws);
         long first = scans.isEmpty() ? 0 : scans.get(0).first();
         if (reach(whole) < first - 1 && !showsErasure(folder, scans)) {
-            flaws.add(Flaw.damaged(
-                    scans.get(0).name(),
-                    0,
-                    "the journal begins here, and no intact checkpoint covers the earlier calls: objects"
-                            + " that existed then cannot be recovered"));
+            flaws.add(uncovered(first));
         }
         return new Verification(first, last, whole, flaws);
+    }
+
+    private static Flaw uncovered(long first) {
+        return Flaw.damaged(
+                Segments.name(first),
+                0,
+                "the journal begins here, and no intact checkpoint covers the earlier calls: objects"
+                        + " that existed then cannot be recovered");
+    }
+
+    /** Returns the same for a store whose packs, damaged or not, account for the pruned log. */
+    public Verification withPackedStart() {
+        return new Verification(
+                first,
+                last,
+                snapshots,
+                flaws.stream().filter(each -> !each.equals(uncovered(first))).toList());
     }
 
     /** An erasure begins a segment with a closing mark. It may have deleted the checkpoint that covered the pruned log. */

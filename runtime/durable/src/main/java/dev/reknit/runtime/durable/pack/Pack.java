@@ -34,7 +34,7 @@ public final class Pack {
     private final @Nullable StoreCorruptException indexDamage;
 
     /** A block or other item, and the offset after it. */
-    private record Item(int type, ByteBuffer data, long next) {}
+    record Item(int type, ByteBuffer data, long next) {}
 
     /**
      * Reads the index, or rebuilds it from the blocks if it is damaged.
@@ -73,7 +73,11 @@ public final class Pack {
     }
 
     private PackIndex scan(PackIndex into) {
-        long at = read(access.findRecord(snapshot, 0)).next;
+        long start = access.findRecord(snapshot, 0);
+        if (start < 0 || read(start).type != HEAD) {
+            throw damaged(0, "its first record is damaged");
+        }
+        long at = read(start).next;
         for (Item item = read(at); item.type == BLOCK; item = read(at)) {
             PackBlock block = new PackBlock(item.data);
             PackEntry entry = block.next();
@@ -87,6 +91,10 @@ public final class Pack {
     }
 
     private Item read(long offset) {
+        return read(access, snapshot, offset);
+    }
+
+    static Item read(DirectAccess access, Snapshot snapshot, long offset) {
         PackBytes bytes = new PackBytes();
         int[] last = {PART};
         long next = offset;

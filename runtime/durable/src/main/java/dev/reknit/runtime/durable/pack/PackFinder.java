@@ -19,6 +19,7 @@ public final class PackFinder implements RecordReader {
     private final Store store;
     private final NavigableMap<Long, Head> heads = new TreeMap<>();
     private final List<Flaw> missing = new ArrayList<>();
+    private final List<Long> numbers = new ArrayList<>();
     private Packs packs = Packs.NONE;
     private long announcedNumber;
     private long announcedPosition;
@@ -59,6 +60,7 @@ public final class PackFinder implements RecordReader {
     }
 
     private void open(long number, DirectAccess access, List<Pack> into) {
+        numbers.add(number);
         Head head = heads.remove(number);
         try {
             if (head == null) {
@@ -87,11 +89,21 @@ public final class PackFinder implements RecordReader {
     /** Returns the packs without which objects are lost, after the log was read. */
     public List<Flaw> missing() {
         List<Flaw> all = new ArrayList<>(missing);
-        // A store that was restored to a moment lacks the later packs, but has the log that they replaced.
-        if (announcedPosition > packs.position() && store.first() > packs.position() + 1) {
+        if (missingNewest() != 0) {
             all.add(missing(announcedNumber));
         }
         return all;
+    }
+
+    /** Returns the number of the pack that the log announces, if that is needed and was not found; else 0. */
+    public long missingNewest() {
+        // A store that was restored to a moment lacks the later packs, but has the log that they replaced.
+        return announcedPosition > packs.position() && store.first() > packs.position() + 1 ? announcedNumber : 0;
+    }
+
+    /** Returns the numbers of the newest pack that was found and of its bases, including unreadable ones. */
+    public List<Long> numbers() {
+        return numbers;
     }
 
     private static Flaw missing(long number) {

@@ -1,0 +1,206 @@
+package dev.reknit.runtime.durable.compaction;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.lifecycle.ObjectSource;
+import dev.reknit.runtime.durable.lifecycle.StoreIndex;
+import dev.reknit.runtime.durable.pack.PackEntry;
+import dev.reknit.runtime.durable.pack.PackRemains;
+import dev.reknit.runtime.durable.pack.PackWriter;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.durable.pack.Packs;
+import dev.reknit.runtime.journal.LoggedObject;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.SnapshotOutput;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces damaged or missing packs by one pack with all that is intact. Writing it is the only step, so a crash
+ * changes nothing. For one thread, on a store that nobody writes to.
+ *
+ * <p>An unreadable block may have had a newer state of an object, or its tombstone. So the entries of older packs in
+ * its range are dropped. If files or log records are left of such an object, it gets an entry without a state, which
+ * recovery refuses.
+ */
+public final class PackSalvage {
+    private final StoreIndex index;
+    private final boolean keepsOlder;
+
+    /** Newest first. */
+    private final List<PackRemains> layers = new ArrayList<>();
+
+    private final List<Snapshot> replaced = new ArrayList<>();
+    private final NavigableSet<Identity> outsidePacks = new TreeSet<>(Identity.ORDER);
+    private final Map<Long, Identity> names = new HashMap<>();
+    private long position;
+
+    /**
+     * Reads all packs of a store.
+     *
+     * @param keepsOlder whether to keep the states that may be outdated, or belong to removed objects
+     */
+    public PackSalvage(StoreIndex index, boolean keepsOlder) {
+        this.index = index;
+        this.keepsOlder = keepsOlder;
+        Packs packs = index.leases().current();
+        Map<Long, Snapshot> files = new HashMap<>();
+        index.store().snapshots().forEach(each -> files.put(each.number(), each));
+        // A checkpoint may have reused the number of a missing pack.
+        index.files().owners().forEach(owner -> index.files().of(owner).forEach(each -> files.remove(each.number())));
+        position = packs.position();
+        long newest = index.finder().missingNewest();
+        if (newest != 0) {
+            Snapshot headless = files.get(newest);
+            position = headless == null ? index.store().first() - 1 : headless.position();
+            addLayer(newest, headless);
+            if (headless != null) {
+                layers.add(PackRemains.missing("any pack that " + Snapshot.file(newest) + " builds on"));
+            }
+        }
+        index.finder().numbers().forEach(each -> addLayer(each, files.get(each)));
+        outsidePacks.addAll(index.files().owners());
+        outsidePacks.addAll(index.directory().all().keySet());
+        index.log().names((name, key) -> {
+            if (hasLaterRecords(index.log().numberOf(name, key))) {
+                outsidePacks.add(new Identity(name, key));
+            }
+        });
+    }
+
+    /** Returns whether a current pack is missing, or not among the intact snapshots. */
+    public static boolean isNeeded(StoreIndex index, List<Snapshot> intact) {
+        return !index.finder().missing().isEmpty()
+                || !intact.stream()
+                        .map(Snapshot::number)
+                        .toList()
+                        .containsAll(index.finder().numbers());
+    }
+
+    private void addLayer(long number, @Nullable Snapshot file) {
+        if (file == null) {
+            layers.add(PackRemains.missing(Snapshot.file(number)));
+        } else {
+            layers.add(PackRemains.of(Objects.requireNonNull(index.access()), file));
+            replaced.add(file);
+        }
+    }
+
+    /** Returns the position of the new pack. */
+    public long position() {
+        return position;
+    }
+
+    /** Returns the packs that the new one replaces. */
+    public List<Snapshot> replaced() {
+        return replaced;
+    }
+
+    /** Returns a sentence for each range of keys that is lost; none if only indexes are damaged. */
+    public List<String> lostRanges() {
+        return layers.stream().flatMap(each -> each.losses().stream()).toList();
+    }
+
+    /** Passes on the objects of which data is left, but perhaps not the newest state. */
+    public void forEachUncertain(Consumer<Identity> to) {
+        merge(entry -> {}, to);
+    }
+
+    /** Writes the new pack. */
+    public void write(SnapshotOutput output) {
+        PackWriter writer = new PackWriter(
+                output,
+                List.of(),
+                outsidePacks.size()
+                        + layers.stream().mapToLong(PackRemains::maxEntries).sum());
+        merge(
+                entry -> {
+                    PackedObject object = entry.decode();
+                    if (object != null && hasLaterRecords(object.number())) {
+                        names.put(object.number(), object.identity());
+                    }
+                    writer.add(entry);
+                },
+                uncertain -> {});
+        writer.finish(names);
+    }
+
+    private boolean hasLaterRecords(long number) {
+        LoggedObject logged = index.log().find(number);
+        return logged != null && logged.last() > position;
+    }
+
+    private void merge(Consumer<PackEntry> to, Consumer<Identity> uncertain) {
+        List<Supplier<@Nullable PackEntry>> cursors = new ArrayList<>();
+        List<@Nullable PackEntry> heads = new ArrayList<>();
+        layers.forEach(each -> cursors.add(each.entries()));
+        cursors.forEach(each -> heads.add(each.get()));
+        for (Identity each = next(new Identity("", null), heads); each != null; each = next(each, heads)) {
+            PackEntry newest = null;
+            boolean isHidden = false;
+            for (int i = 0; i < layers.size(); i++) {
+                PackEntry head = heads.get(i);
+                if (head != null && head.identity().equals(each)) {
+                    newest = newest == null ? head : newest;
+                    heads.set(i, cursors.get(i).get());
+                }
+                isHidden |= newest == null && mayHaveLost(layers.get(i), each);
+            }
+            PackEntry found = newest == null ? PackEntry.tombstone(each) : newest;
+            to.accept(isHidden ? replace(found, uncertain) : found);
+        }
+    }
+
+    private boolean mayHaveLost(PackRemains layer, Identity identity) {
+        return layer.mayHaveLost(identity)
+                || index.resolver().aliases(identity).stream().anyMatch(layer::mayHaveLost);
+    }
+
+    private @Nullable Identity next(Identity previous, List<@Nullable PackEntry> heads) {
+        Identity least = outsidePacks.higher(previous);
+        for (PackEntry each : heads) {
+            if (each != null && (least == null || Identity.ORDER.compare(each.identity(), least) < 0)) {
+                least = each.identity();
+            }
+        }
+        return least;
+    }
+
+    /** Returns the entry of an object whose newest entry may be lost. */
+    private PackEntry replace(PackEntry older, Consumer<Identity> uncertain) {
+        Identity identity = older.identity();
+        ObjectSource source = index.source(identity, new Packs(List.of(), position));
+        boolean isOutside = outsidePacks.contains(identity);
+        if (index.log().removed().getOrDefault(identity.inLog(), 0L) > position
+                || (source.number() > position && source.files().isEmpty())
+                || (!isOutside && older.isTombstone())) {
+            return PackEntry.tombstone(identity);
+        }
+        PackEntry stateless = new PackedObject(
+                        identity, source.number(), position, 0, position, 0, 0, null, List.of(), true)
+                .encode();
+        if (source.files().stream().anyMatch(each -> each.position() >= position)) {
+            return stateless;
+        }
+        LoggedObject logged = source.logged();
+        if (logged != null && logged.lastImage() > position) {
+            PackedObject whole =
+                    new ObjectCompaction(identity, source, logged.lastImage(), false).run(Long.MAX_VALUE, false);
+            if (whole.image() != null) {
+                return whole.encode();
+            }
+        }
+        uncertain.accept(identity);
+        if (keepsOlder && (!older.isTombstone() || !source.files().isEmpty())) {
+            return older;
+        }
+        return isOutside ? stateless : PackEntry.tombstone(identity);
+    }
+}

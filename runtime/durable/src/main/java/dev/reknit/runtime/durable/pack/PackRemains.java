@@ -1,0 +1,155 @@
+package dev.reknit.runtime.durable.pack;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.store.DirectAccess;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The intact blocks of a pack that may be damaged or missing, and the ranges of keys between them. For one thread. */
+public final class PackRemains {
+    private final String label;
+    private final List<Supplier<PackBlock>> blocks = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private @Nullable PackIndex index;
+    private long entries;
+
+    /** The keys from one to before another; null leaves an end open. */
+    private record Gap(@Nullable Identity from, @Nullable Identity before) {
+        boolean has(Identity identity) {
+            return (from == null || Identity.ORDER.compare(from, identity) <= 0)
+                    && (before == null || Identity.ORDER.compare(identity, before) < 0);
+        }
+
+        @Override
+        public String toString() {
+            return "from " + (from == null ? "the first key" : from) + " to "
+                    + (before == null ? "the last key" : "before " + before);
+        }
+    }
+
+    private PackRemains(String label) {
+        this.label = label;
+    }
+
+    /** Stands for packs of which nothing is known. */
+    public static PackRemains missing(String label) {
+        PackRemains remains = new PackRemains(label);
+        remains.addGap(null, null);
+        return remains;
+    }
+
+    /** Reads every block of a pack. */
+    public static PackRemains of(DirectAccess access, Snapshot snapshot) {
+        PackRemains remains = new PackRemains(Snapshot.file(snapshot.number()));
+        try {
+            remains.readByIndex(new Pack(access, snapshot));
+        } catch (StoreCorruptException noIndex) {
+            remains.scan(access, snapshot);
+        }
+        return remains;
+    }
+
+    private void readByIndex(Pack pack) {
+        PackIndex known = pack.index();
+        index = known;
+        entries = known.entries();
+        for (int i = 0; i < known.blocks(); i++) {
+            int number = i;
+            try {
+                PackBlock unused = pack.block(number);
+                blocks.add(() -> pack.block(number));
+            } catch (StoreCorruptException damaged) {
+                addGap(known.first(i), i + 1 < known.blocks() ? known.first(i + 1) : null);
+            }
+        }
+    }
+
+    /** The first item after damage is skipped: without an index, it cannot be told from the end of a long block. */
+    private void scan(DirectAccess access, Snapshot snapshot) {
+        Identity last = null;
+        boolean isInGap = true;
+        boolean isAligned = false;
+        for (long at = access.findRecord(snapshot, 0); at >= 0 && at < snapshot.bytes(); ) {
+            long offset = at;
+            Pack.Item item;
+            try {
+                item = Pack.read(access, snapshot, offset);
+            } catch (StoreCorruptException damaged) {
+                at = access.findRecord(snapshot, offset + 1);
+                isInGap = true;
+                isAligned = false;
+                continue;
+            }
+            if (item.type() == Pack.END && !isInGap) {
+                return;
+            }
+            if (item.type() == Pack.BLOCK && isAligned) {
+                blocks.add(
+                        () -> new PackBlock(Pack.read(access, snapshot, offset).data()));
+                last = count(new PackBlock(item.data()), last, isInGap);
+                isInGap = false;
+            }
+            isInGap &= item.type() != Pack.HEAD;
+            isAligned = true;
+            at = item.next();
+        }
+        addGap(last, null);
+    }
+
+    /** Returns the last identity of a block. */
+    private Identity count(PackBlock block, @Nullable Identity previous, boolean endsGap) {
+        Identity last = Objects.requireNonNull(block.next()).identity();
+        if (endsGap) {
+            addGap(previous, last);
+        }
+        entries++;
+        for (PackEntry each = block.next(); each != null; each = block.next()) {
+            last = each.identity();
+            entries++;
+        }
+        return last;
+    }
+
+    private void addGap(@Nullable Identity from, @Nullable Identity before) {
+        boolean continues = !gaps.isEmpty() && Objects.equals(gaps.get(gaps.size() - 1).before, from);
+        gaps.add(new Gap(continues ? gaps.remove(gaps.size() - 1).from : from, before));
+    }
+
+    /** Returns whether an unreadable part may have had an entry of an object. */
+    public boolean mayHaveLost(Identity identity) {
+        return !gaps.isEmpty()
+                && (index == null || index.mayHave(identity))
+                && gaps.stream().anyMatch(each -> each.has(identity));
+    }
+
+    /** Returns a sentence for each unreadable range of keys. */
+    public List<String> losses() {
+        return gaps.stream()
+                .map(each -> "the objects in " + label + " " + each + " are lost, unless they were saved whole later")
+                .toList();
+    }
+
+    public long maxEntries() {
+        return entries;
+    }
+
+    /** Returns a source of the intact entries in order, which supplies null at the end. */
+    public Supplier<@Nullable PackEntry> entries() {
+        Iterator<Supplier<PackBlock>> rest = blocks.iterator();
+        PackBlock[] block = {new PackBlock(PackEntry.EMPTY)};
+        return () -> {
+            PackEntry next = block[0].next();
+            if (next != null || !rest.hasNext()) {
+                return next;
+            }
+            block[0] = rest.next().get();
+            return block[0].next();
+        };
+    }
+}
