@@ -42,7 +42,9 @@ record ObjectState(
     /** Reads the acknowledged state at a moment. */
     static ObjectState at(Store store, Holdings holdings, StoredObject object, PointInTime moment) {
         List<StoredState> read = new ArrayList<>();
-        reader(store, moment).read(List.of(object.identity()), read::add);
+        moment.check(store);
+        new StoredStates(store, moment.end(), moment.position(), object.identity())
+                .read(List.of(object.identity()), read::add);
         StoredState stored = read.get(0);
         if (stored.tree() != null) {
             return of(stored, holdings);
