@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,10 +16,17 @@ import java.util.TreeMap;
 /** The files of a store as backups have them, to be read like those of a store that nobody writes to. For one thread at a time. */
 final class BackupFolder extends ReadFolder {
     private static final byte[] ZEROS = new byte[8 << 10];
+    private static final long MAX_CACHED_BYTES =
+            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final Map<String, Entry> files;
     private final PieceReader reader;
     private final String place;
+
+    /** The chunks that were read last. A view of a store opens a pack of objects anew for each of its blocks. */
+    private final Map<PieceId, byte[]> cached = new LinkedHashMap<>(16, 0.75F, true);
+
+    private long cachedBytes;
 
     BackupFolder(Map<String, Entry> files, PieceReader reader, String place) {
         this.files = new TreeMap<>(files);
@@ -50,6 +59,21 @@ final class BackupFolder extends ReadFolder {
     @Override
     public String toString() {
         return place;
+    }
+
+    private byte[] chunk(PieceId id) throws IOException {
+        byte[] chunk = cached.get(id);
+        if (chunk == null) {
+            chunk = reader.bytes(id);
+            cached.put(id, chunk);
+            cachedBytes += chunk.length;
+            for (Iterator<byte[]> oldest = cached.values().iterator();
+                    cachedBytes > MAX_CACHED_BYTES;
+                    oldest.remove()) {
+                cachedBytes -= oldest.next().length;
+            }
+        }
+        return chunk;
     }
 
     /** The pieces of a file, one behind the other, then 0 up to its size. */
@@ -110,7 +134,7 @@ final class BackupFolder extends ReadFolder {
 
         private void load(int index) throws IOException {
             if (index != loaded) {
-                piece = reader.bytes(pieces.get(index));
+                piece = chunk(pieces.get(index));
                 loaded = index;
             }
         }

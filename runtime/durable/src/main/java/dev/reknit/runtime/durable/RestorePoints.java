@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * transaction, and is durable when the call returns.
  *
  * <p>A state is available while the store retains it ({@link dev.reknit.Checkpointed#keep}), or its scheduled backups
- * do.
+ * do. Compaction discards the states between checkpoints, and may replace the checkpoints of small passive objects.
  *
  * <p>All methods throw {@link IllegalArgumentException} for objects that are not durable, or replicated; those that
  * write throw {@link IllegalStateException} within a checkpointed call.

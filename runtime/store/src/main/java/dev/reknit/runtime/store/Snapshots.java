@@ -137,8 +137,8 @@ public final class Snapshots {
         }
     }
 
-    /** As {@link Store#deleteSnapshot}. */
-    public synchronized void delete(Snapshot snapshot) {
+    /** As {@link Store#deleteSnapshot}. Takes no lock: the shipper calls it, and a writer may wait for the shipper. */
+    public void delete(Snapshot snapshot) {
         try {
             folder.delete(snapshot.file());
         } catch (NoSuchFileException gone) {

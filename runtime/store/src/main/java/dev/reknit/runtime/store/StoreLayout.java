@@ -87,6 +87,11 @@ public final class StoreLayout {
                 if (header != null) {
                     return header.id();
                 }
+            } catch (NoSuchFileException gone) {
+                if (Segments.in(folder).contains(each)) {
+                    throw gone;
+                }
+                return id(folder); // The owner of the store has pruned it since it was listed.
             }
         }
         return 0;

@@ -32,6 +32,10 @@ final class BasePacks {
         this.cursor = new PackCursor(packs.all());
     }
 
+    boolean isAny() {
+        return finder.isAny();
+    }
+
     Map<Long, Identity> names() {
         return packs.names(store);
     }

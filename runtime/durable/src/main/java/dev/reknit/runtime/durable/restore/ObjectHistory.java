@@ -69,6 +69,10 @@ public final class ObjectHistory {
             return !files.isEmpty() || !logged.isEmpty() || image() != null;
         }
 
+        Recipe unknown() {
+            return new Recipe(object, packed, files, logged, position, last, false, isCertain, exists);
+        }
+
         /** Returns the image that the state starts from, or null. */
         public PackedObject.@Nullable Image image() {
             return packed == null || !files.isEmpty() ? null : packed.image();

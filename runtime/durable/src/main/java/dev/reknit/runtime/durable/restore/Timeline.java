@@ -62,6 +62,9 @@ public final class Timeline {
 
     private long last;
 
+    /** The position of the first record that has a time. */
+    private long firstTimed = Long.MAX_VALUE;
+
     /**
      * Reads the files.
      *
@@ -92,6 +95,7 @@ public final class Timeline {
                 finder.read(position, type, data.duplicate());
             }
             long millis = note(position, type, data);
+            firstTimed = millis == 0 ? firstTimed : Math.min(firstTimed, position);
             if (moment.isTime()
                     && position > from
                     && position <= last
@@ -282,7 +286,14 @@ public final class Timeline {
      */
     public Recipe of(Identity identity, long until, Predicate<Snapshot> counts) {
         ObjectHistory object = Objects.requireNonNullElseGet(byName.get(identity), () -> new ObjectHistory(identity));
-        return recipe(object, until, given.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX, counts);
+        Instant time = given.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
+        Recipe recipe = recipe(object, until, time, counts);
+        long logFrom = stores.get(0).first();
+        boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimed);
+        // That the log has its creation proves nothing then: an earlier object with its key may have been removed.
+        return isPruned && packs.isAny() && !recipe.hasCheckpoint() && recipe.packed() == null
+                ? recipe.unknown()
+                : recipe;
     }
 
     /** The time decides whether a packed entry applies, since a pruned log cannot turn it into a position. */
