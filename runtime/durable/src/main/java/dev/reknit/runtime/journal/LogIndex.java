@@ -125,6 +125,13 @@ public final class LogIndex implements RecordReader {
         return known != null && known.named() != null ? known : name(number, name, key);
     }
 
+    /** As {@link #findOrName}, for a pack's entry. An object that was removed meanwhile stays out of the index. */
+    public synchronized LoggedObject findPacked(long number, Named named, long packedUpTo) {
+        return removed.getOrDefault(named, 0L) > packedUpTo
+                ? new LoggedObject(number)
+                : findOrName(number, named.name(), named.key());
+    }
+
     /** Notes the mark of a void record. A replay writes it without a declaration, so the object may have been evicted. */
     synchronized void aborted(LoggedObject object, long position, long entry) {
         object.aborted(position, entry);

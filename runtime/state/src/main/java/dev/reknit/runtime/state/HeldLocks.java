@@ -5,6 +5,7 @@ import dev.reknit.FaultToleranceException;
 import dev.reknit.Redundant;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.event.Site;
+import java.lang.ref.Reference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -42,6 +43,9 @@ public abstract class HeldLocks {
     private final Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
     /** How many locks there were when the keepers were gathered. */
     private int gathered;
+
+    /** A lock does not keep its object alive, and a durable object that is collected would be loaded again. */
+    private final List<Object> retained = new ArrayList<>();
 
     private long limitNanos;
     private @Nullable String refusal;
@@ -136,11 +140,19 @@ public abstract class HeldLocks {
     public final void lock(Object object, Site site) {
         InstanceLock lock = InstanceLock.of(object);
         int heldBefore = lock.getHoldCount();
+        retain(object, lock);
         lock.enter(object, site);
         if (heldBefore == 0) {
             lock.holder(this);
         }
         keep(lock, heldBefore);
+    }
+
+    /** Keeps an object that is about to be locked reachable until the unit ends. */
+    final void retain(Object object, InstanceLock lock) {
+        if (!lock.isHeldByCurrentThread()) {
+            retained.add(object);
+        }
     }
 
     /** A part of a durable object is guarded by the lock of that. */
@@ -189,6 +201,8 @@ public abstract class HeldLocks {
             locks.get(i).leave(0);
         }
         locks.clear();
+        Reference.reachabilityFence(retained);
+        retained.clear();
     }
 
     /**

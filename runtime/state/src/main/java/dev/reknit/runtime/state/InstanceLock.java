@@ -7,6 +7,7 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.time.Clock;
+import java.lang.ref.Reference;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
@@ -144,7 +145,7 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /** A scope on the object keeps its changes; tells so, unless it is within another one on the object. */
-    void committed(UndoLog log, int depth, int from) {
+    void committed(@Nullable Object self, UndoLog log, int depth, int from) {
         CommitListener listener = changes;
         if (listener == null || log.mark() == from || log.unit() != null) {
             return; // An atomic unit looks once for all that it has changed, when it ends.
@@ -156,7 +157,7 @@ public final class InstanceLock extends ReentrantLock {
         }
         listener.committed(log, from, depth == 0);
         if (depth > 0) {
-            noteFor(listener, log);
+            noteFor(self, listener, log);
         }
     }
 
@@ -184,9 +185,12 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    private static void noteFor(CommitListener listener, UndoLog log) {
+    private static void noteFor(@Nullable Object self, CommitListener listener, UndoLog log) {
         try {
-            log.afterwards(listener::settled);
+            log.afterwards(() -> {
+                listener.settled();
+                Reference.reachabilityFence(self); // Until now, a rollback may have to save it again.
+            });
         } catch (VirtualMachineError exhausted) {
             listener.takenBack();
             listener.settled();

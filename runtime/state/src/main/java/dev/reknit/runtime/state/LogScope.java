@@ -79,10 +79,11 @@ final class LogScope extends Scope {
             return UNGUARDED;
         }
         HeldLocks unit = log.unit();
+        InstanceLock lock = InstanceLock.of(self);
         if (unit != null) {
             unit.admit(plan.site());
+            unit.retain(self, lock);
         }
-        InstanceLock lock = InstanceLock.of(self);
         int heldBefore = lock.getHoldCount();
         lock.enter(self, plan.site());
         if (unit != null && heldBefore == 0) {
@@ -611,7 +612,7 @@ final class LogScope extends Scope {
             log.interim().keeping(this);
         }
         if (held != null && !undone) {
-            held.committed(log, depth, referencesBefore);
+            held.committed(self, log, depth, referencesBefore);
             if (depth == 0 && held.listener() == null) {
                 Keeper.committed(log, 0);
             }

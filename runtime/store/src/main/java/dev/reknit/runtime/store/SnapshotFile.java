@@ -35,8 +35,25 @@ final class SnapshotFile {
         }
         Snapshot snapshot = Snapshot.of(header, bytes);
         folder.rename(UNBORN, snapshot.file());
-        folder.sync();
+        try {
+            folder.sync();
+        } catch (IOException unsynced) {
+            if (!(unsynced instanceof RemoteFolder.UnavailableException)) {
+                withdraw(folder, snapshot);
+            }
+            throw unsynced;
+        }
         return snapshot;
+    }
+
+    /** The caller never learns of the file, which would therefore outlive the removal of its objects. */
+    private static void withdraw(Folder folder, Snapshot snapshot) {
+        try {
+            folder.delete(snapshot.file());
+            folder.sync();
+        } catch (IOException e) {
+            Environment.current().publish(StoreCode.SNAPSHOT_CLEANUP_FAILED.at(folder, snapshot.file(), e));
+        }
     }
 
     /** An earlier one may have been left, if it could not be deleted. */

@@ -5,6 +5,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.state.ChangedObjects;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.StoreException;
+import java.lang.ref.Reference;
 import java.util.function.Consumer;
 
 /**
@@ -30,9 +31,11 @@ final class Compensation implements Runnable {
         if (durable.lock().tryLock()) {
             commitAndUnlock();
         } else {
+            Object self = durable.object();
             log.afterwards(() -> {
                 durable.lock().lock();
                 commitAndUnlock();
+                Reference.reachabilityFence(self);
             });
         }
     }

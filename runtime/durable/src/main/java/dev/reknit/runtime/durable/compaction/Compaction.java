@@ -71,7 +71,7 @@ final class Compaction {
             // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
             long unused = before.announce(store.store());
         });
-        List<Pack> all = new ArrayList<>(List.of(new Pack(access, written)));
+        List<Pack> all = new ArrayList<>(List.of(index.open(written)));
         all.addAll(bases);
         return new Packs(List.copyOf(all), position);
     }

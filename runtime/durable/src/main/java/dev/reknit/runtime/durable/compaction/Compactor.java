@@ -176,8 +176,7 @@ public final class Compactor {
         if (names.values().removeAll(identities) || identities.stream().anyMatch(each -> before.entry(each) != null)) {
             Snapshot written = store.store()
                     .writeSnapshot(before.position(), output -> before.rewrite(output, identities, names, null));
-            install(new Packs(
-                    List.of(new Pack(Objects.requireNonNull(store.contents().access()), written)), before.position()));
+            install(new Packs(List.of(store.contents().open(written)), before.position()));
         }
     }
 

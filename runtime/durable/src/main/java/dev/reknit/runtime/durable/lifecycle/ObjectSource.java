@@ -40,7 +40,7 @@ public final class ObjectSource implements RecordSource {
                 : files.isEmpty() ? 0 : files.get(0).header().number();
         LoggedObject found = log.find(known);
         if (packed != null && !packed.records().isEmpty()) {
-            found = log.findOrName(known, packed.identity().name(), identity.key());
+            found = log.findPacked(known, packed.identity().inLog(), packedUpTo);
             packed.read(0, found::carried);
         }
         // Earlier versions gave an object another number if all its records had been pruned.

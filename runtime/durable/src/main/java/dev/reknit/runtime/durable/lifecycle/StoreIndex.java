@@ -262,6 +262,16 @@ public final class StoreIndex {
         return names;
     }
 
+    /** Opens a new pack. If that fails, it is discarded: the next start would use it, but an erasure would miss it. */
+    public Pack open(Snapshot written) {
+        try {
+            return new Pack(Objects.requireNonNull(access), written);
+        } catch (RuntimeException | Error unreadable) {
+            obsolete.add(written);
+            throw unreadable;
+        }
+    }
+
     /** Has some checkpoint files deleted by {@link #deleteObsolete}. */
     public void discard(List<StoredCheckpoint> checkpoints) {
         checkpoints.forEach(each -> obsolete.add(each.snapshot()));
