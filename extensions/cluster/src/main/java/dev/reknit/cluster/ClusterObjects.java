@@ -44,6 +44,7 @@ final class ClusterObjects {
         this.former = former;
         this.compaction = compaction;
         this.monitor = monitor;
+        state.standIns(settings.standIns());
     }
 
     void join(Replica replica) {
@@ -206,9 +207,20 @@ final class ClusterObjects {
         LiveReplica live = live(replica, method);
         byte[] @Nullable [] initial = {live.initialIfHeld(replica)};
         if (initial[0] == null) {
-            replica.exclusively(() -> state.ifAbsent(object, () -> initial[0] = live.reset(replica)));
+            byte[] successor = live.mayBeLoaded() && state.outlivesRemoval(replica) ? successor(replica, method) : null;
+            replica.exclusively(() -> state.ifAbsent(object, () -> initial[0] = live.reset(replica, successor)));
         }
         return initial[0];
+    }
+
+    /** Constructs a removed object again, since its initial state may hold generated ids or erased data. */
+    private byte @Nullable [] successor(Replica replica, String method) {
+        byte[] constructed = replica.newState();
+        if (constructed == null) {
+            state.close(replica);
+            var unused = live(replica, method); // Throws, unless the object exists again.
+        }
+        return constructed;
     }
 
     private void checkNotRenamed(Replica replica, String method) {

@@ -128,10 +128,19 @@ final class LiveReplica {
         return loaded || isBusy() || replica.isSpoiled() ? null : initial;
     }
 
-    /** Restores and returns the state that the constructor left. The caller holds the instance's lock. */
-    byte[] reset(Replica replica) {
+    /** Returns whether it holds a state of the cluster, or may be about to. Needs no lock. */
+    boolean mayBeLoaded() {
+        return isBusy() || loaded;
+    }
+
+    /**
+     * Restores and returns the initial state. The caller holds the instance's lock.
+     *
+     * @param successor replaces the initial state of an object that was removed; null to keep that
+     */
+    byte[] reset(Replica replica, byte @Nullable [] successor) {
         drain(replica);
-        byte[] state = initial;
+        byte[] state = loaded && successor != null ? successor : initial;
         if (state != null) {
             replica.load(state);
         } else if (loaded) {

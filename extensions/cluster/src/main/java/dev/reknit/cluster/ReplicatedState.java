@@ -89,6 +89,7 @@ final class ReplicatedState {
     private volatile long erasedAt;
     private final AtomicInteger generation = new AtomicInteger();
     private boolean snapshotHasCalls;
+    private volatile boolean standIns = true;
     private volatile Runnable beforeSnapshot = () -> {};
 
     /** The names of all who are members, or have been. */
@@ -286,7 +287,7 @@ final class ReplicatedState {
             Replica replica = replica(each);
             if (instance != null && replica != null) {
                 instance.submit(any -> instance.unpin());
-                if (instance.wasUsedBefore(index) && !replica.outlivesRemoval()) {
+                if (instance.wasUsedBefore(index) && !outlivesRemoval(replica)) {
                     close(replica);
                 }
             }
@@ -526,6 +527,15 @@ final class ReplicatedState {
             with(find(replica.member()), ObjectState::detach);
             live.remove(replica.member());
         }
+    }
+
+    void standIns(boolean allowed) {
+        standIns = allowed;
+    }
+
+    /** Returns whether an instance continues after a removal, with the initial state of a stand-in. */
+    boolean outlivesRemoval(Replica replica) {
+        return standIns && replica.outlivesRemoval();
     }
 
     /** Ends the instance of a removed object, unless the object exists again. */

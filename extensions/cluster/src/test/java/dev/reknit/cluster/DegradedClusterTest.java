@@ -194,4 +194,17 @@ class DegradedClusterTest {
         field.setAccessible(true);
         return field;
     }
+
+    @Test
+    void withoutStandIns_removalEndsTheInstancesOfOtherMembers() throws Exception {
+        cluster.end("c");
+        cluster.start("c", "standIns", "false");
+        Basket removed = cluster.member("c").cart("gone");
+        removed.add(100);
+
+        cluster.member("a").remove("gone");
+
+        assertThatThrownBy(removed::total).hasMessageContaining("was removed");
+        assertThat(cluster.member("c").cart("gone").add(100)).isEqualTo(119);
+    }
 }

@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -238,6 +239,39 @@ class KeyedObjectsTest {
         assertThat(a.remove("removed")).isFalse();
         assertThat(c.make(Basket.class, "Cart", "removed").add(100)).isEqualTo(119);
         assertThat(a.cart("removed").total()).isEqualTo(119);
+    }
+
+    @Test
+    void objectRemovedElsewhere_isConstructedAgain() throws Exception {
+        Callable<Basket> get = () -> (Basket) Checkpoints.get(b.type("Cart$Guest"), "guest");
+        Basket first = b.in(get);
+        first.add(100);
+        String revoked = first.text();
+
+        a.in(() -> Checkpoints.remove(a.type("Cart$Guest"), "guest"));
+
+        String token = b.in(get).text();
+        assertThat(token).isNotEqualTo(revoked);
+        assertThat(b.in(get).add(100)).isEqualTo(119);
+        assertThat(c.make(Basket.class, "Cart$Guest", "guest").text()).isEqualTo(token);
+    }
+
+    @Test
+    void objectRemovedElsewhere_comesFromTheLatestFactory() throws Exception {
+        Class<? extends Basket> type = b.type("Cart$Guest").asSubclass(Basket.class);
+        Basket first = guest(type, "old");
+        first.add(100);
+
+        a.in(() -> Checkpoints.remove(a.type("Cart$Guest"), "invited"));
+
+        assertThat(guest(type, "new").add(100)).isEqualTo(119);
+        assertThat(first.text()).isEqualTo("new");
+    }
+
+    private <T> T guest(Class<T> type, String token) throws Exception {
+        Constructor<T> constructor = type.getConstructor(String.class, String.class);
+        return b.in(() ->
+                Checkpoints.get(type, "invited", key -> assertDoesNotThrow(() -> constructor.newInstance(key, token))));
     }
 
     @Test

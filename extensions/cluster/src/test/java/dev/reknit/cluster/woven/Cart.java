@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /** One object per user. */
@@ -89,6 +90,28 @@ public class Cart implements Basket {
         public Wired(String user, Runnable service) {
             super(user);
             service.run();
+        }
+    }
+
+    /** Starts with a value that differs for each object. */
+    @Replicated
+    @Checkpointed
+    public static class Guest extends Cart {
+        @SuppressWarnings("FieldCanBeFinal") // A final field would not be loaded.
+        private String token;
+
+        public Guest(String user) {
+            this(user, UUID.randomUUID().toString());
+        }
+
+        public Guest(String user, String token) {
+            super(user);
+            this.token = token;
+        }
+
+        @Override
+        public String text() {
+            return token;
         }
     }
 

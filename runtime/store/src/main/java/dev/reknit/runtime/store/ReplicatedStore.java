@@ -79,6 +79,11 @@ public interface ReplicatedStore extends AutoCloseable {
             return false;
         }
 
+        /** Returns the state of a newly constructed object with this key; null if none can be constructed. */
+        default byte @Nullable [] newState() {
+            return null;
+        }
+
         /** Rejects all further calls, because the object was removed. Does not wait. */
         default void removed() {}
 

@@ -61,6 +61,9 @@ public final class KeyedObjects {
             ObjectCache.Entry entry = cached.get(key);
             if (entry != null && !entry.isClosed()) {
                 cache.touch(entry);
+                if (replicated != null && factory != null) {
+                    Objects.requireNonNull(ReplicatedObject.of(entry.object())).obtainedByKey(key, factory);
+                }
                 return entry.object();
             }
             if (entry != null) {
@@ -140,7 +143,7 @@ public final class KeyedObjects {
         if (object == null) {
             object = activation.run(() -> factory != null ? factory.apply(key) : construct(typed(key)));
         }
-        adopt(object, identity);
+        adopt(object, identity, key, factory);
         cache.add(new ObjectCache.Entry(cached, key, object));
         return object;
     }
@@ -180,10 +183,10 @@ public final class KeyedObjects {
         }
     }
 
-    private void adopt(Object object, Identity identity) {
+    private void adopt(Object object, Identity identity, Object key, @Nullable Function<Object, ?> factory) {
         ReplicatedObject replica = ReplicatedObject.of(object);
         if (replica != null && replica.member().equals(SharedObjects.member(identity))) {
-            replica.obtainedByKey();
+            replica.obtainedByKey(key, factory != null ? factory : any -> construct(typed(any)));
             return;
         }
         DurableObject durable = DurableObject.of(object);

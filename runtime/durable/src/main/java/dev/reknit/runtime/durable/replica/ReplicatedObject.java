@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +69,10 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** Whether a container has constructed it, and it is still unused. It may be a proxy for another instance. */
     private volatile boolean provisional;
 
-    private volatile boolean obtainedByKey;
+    /** The key and factory of the latest lookup; null if it was never obtained by key. */
+    private volatile @Nullable Object lookupKey;
+
+    private volatile @Nullable Function<Object, ?> factory;
     private volatile int stateBytes;
     private boolean finalFieldsDiffer;
 
@@ -165,9 +169,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return provisional;
     }
 
-    public void obtainedByKey() {
+    /** Records how to construct its successor, in case another member removes the object. */
+    public void obtainedByKey(Object key, Function<Object, ?> by) {
         provisional = false;
-        obtainedByKey = true;
+        lookupKey = key;
+        factory = by;
     }
 
     /** Returns the size of the state that it last loaded or saved. */
@@ -359,7 +365,16 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     @Override
     public boolean outlivesRemoval() {
-        return obtainedByKey;
+        return factory != null;
+    }
+
+    @Override
+    public byte @Nullable [] newState() {
+        Function<Object, ?> by = Objects.requireNonNull(factory);
+        Object key = Objects.requireNonNull(lookupKey);
+        try (Environment.Binding ignored = Environment.current() == environment ? null : environment.bind()) {
+            return new StandIn(identity, store, environment).with(() -> by.apply(key), ReplicatedObject::save);
+        }
     }
 
     @Override

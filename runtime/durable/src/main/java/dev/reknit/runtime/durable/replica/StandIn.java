@@ -8,6 +8,7 @@ import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,16 +56,21 @@ public final class StandIn {
 
     /** Returns the state after all calls; null if an instance of the application might compute another. */
     public @Nullable Saved replay(Callable<?> construction, Saved saved) {
+        return with(construction, constructed -> replay(constructed, saved));
+    }
+
+    /** Constructs the instance for one task; returns null if either fails. */
+    <T> @Nullable T with(Callable<?> construction, Function<ReplicatedObject, @Nullable T> task) {
         CURRENT.set(this);
         try {
             Object unused = construction.call();
-            return replica == null ? null : replay(replica, saved);
+            return replica == null ? null : task.apply(replica);
         } catch (Exception | LinkageError | VirtualMachineError | AssertionError failure) {
             return null; // The calls are kept, and an instance of the application reports the failure.
         } finally {
             CURRENT.remove();
             if (replica != null) {
-                replica.close("was a temporary instance for a snapshot, which its constructor has published."
+                replica.close("was a temporary instance, which its constructor has published."
                         + " Publish it outside of the constructor, or set reknit.store."
                         + replica.type().store() + ".standIns = false");
             }
