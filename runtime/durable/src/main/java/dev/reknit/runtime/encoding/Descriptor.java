@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What stands in the bytes about a class, so that they can be read without it.
@@ -31,6 +32,22 @@ record Descriptor(
     /** The name of the class in the store. */
     String name() {
         return levels.get(levels.size() - 1).name();
+    }
+
+    /** Each load of an object compares its descriptors, so this skips {@link #fields}, which follow from the levels. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Descriptor that
+                && kind == that.kind
+                && contents == that.contents
+                && version == that.version
+                && constants.equals(that.constants)
+                && levels.equals(that.levels);
+    }
+
+    @Override
+    public int hashCode() {
+        return name().hashCode();
     }
 
     private static List<Shape.Field> inOrder(List<Shape> levels) {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.OpenPackages;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one class contributes to the state of its objects, from the constant {@code reknit$state} that the weaver writes: lines of
@@ -30,6 +31,21 @@ record Shape(String name, List<String> formerNames, List<Field> fields) {
     record Field(String name, String type, boolean isFinal, List<String> formerNames) {
         Field(String name, String type, boolean isFinal) {
             this(name, type, isFinal, List.of());
+        }
+
+        /** Faster than the generated method, which each load of an object would call for each field. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Field that
+                    && name.equals(that.name)
+                    && type.equals(that.type)
+                    && isFinal == that.isFinal
+                    && formerNames.equals(that.formerNames);
+        }
+
+        @Override
+        public int hashCode() {
+            return name.hashCode();
         }
 
         /** The letter of a primitive type; {@code L} for all others. */

@@ -20,11 +20,14 @@ final class TabUser {
             IntStream.range(0, objects).forEach(key -> print(key, Tab.of(key).count()));
             return;
         }
+        if (arguments[0].equals("create")) {
+            IntStream.range(0, objects).forEach(key -> Tab.of(key).open());
+            print(0, Tab.of(0).add()); // Makes the calls before it durable, too.
+            return;
+        }
         SplittableRandom random = new SplittableRandom(Long.parseLong(arguments[2]));
         for (int thread = 0; thread < THREADS; thread++) {
-            IntStream keys = arguments[0].equals("create")
-                    ? IntStream.iterate(thread, key -> key < objects, key -> key + THREADS)
-                    : random.split().ints(0, objects);
+            IntStream keys = random.split().ints(0, objects);
             new Thread(() -> keys.forEach(key -> print(key, Tab.of(key).add()))).start();
         }
     }
