@@ -39,10 +39,7 @@ final class EditedCollection {
 
     private void apply(ByteInput in, PieceTable to, PieceTable.@Nullable Observer observer) {
         int first = in.four();
-        // A writer that has restarted knows only the bytes of the revision that it builds on.
-        int current = revision != null && Integer.compareUnsigned(revision - first, countEdits(in)) <= 0
-                ? revision
-                : PieceTable.firstRevision(to.body());
+        int current = currentRevision(first, in, to);
         int next = first;
         for (; !in.atEnd(); next++) {
             int from = in.skip(in.count());
@@ -57,6 +54,22 @@ final class EditedCollection {
                     + Integer.toUnsignedString(revision == null ? current : revision));
         }
         revision = current;
+    }
+
+    /**
+     * A writer that has restarted numbers its edits from the checksum of the body. If earlier edits have led back to the
+     * same body, it uses their numbers again, so the checksum takes precedence over the counted revision.
+     */
+    private int currentRevision(int first, ByteInput edits, PieceTable body) {
+        if (revision != null && revision == first) {
+            return first;
+        }
+        int checksum = PieceTable.firstRevision(body.body());
+        return checksum != first
+                        && revision != null
+                        && Integer.compareUnsigned(revision - first, countEdits(edits)) <= 0
+                ? revision
+                : checksum;
     }
 
     private static int countEdits(ByteInput in) {
