@@ -157,8 +157,8 @@ class ThreeMembersTest {
     @Test
     void classWithAMethodThatWouldAskNobody_isRefused() {
         assertThatThrownBy(() -> MEMBERS.get(0).make(Object.class, "Named$Heir", ""))
-                .hasRootCauseMessage("dev.reknit.cluster.woven.Named$Heir is to be on several machines, and its method"
-                        + " name would not ask the others. See that dev.reknit.cluster.woven.Named is @Checkpointed, and"
+                .hasRootCauseMessage("dev.reknit.cluster.woven.Named$Heir is replicated, but its method"
+                        + " name could read stale state. Make sure that dev.reknit.cluster.woven.Named is @Checkpointed, and"
                         + " weave it with this version of Reknit");
     }
 
@@ -197,7 +197,7 @@ class ThreeMembersTest {
         Stock here = inventory(test).get(0);
         assertThatThrownBy(here::spoil)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("Inventory.spoil() was rolled back: other machines have the object, too");
+                .hasMessageContaining("Inventory.spoil() was rolled back: the object is replicated");
         assertThat(here.left("spoiled")).isZero();
     }
 

@@ -42,11 +42,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** Who reads an object for these wants no answer from other machines. */
     private static final Set<String> LOCAL = Set.of("toString()", "hashCode()", "equals(Object)");
 
-    private static final String REFUSED = "other machines have the object, too, and learn of @Journaled calls only;"
-            + " annotate the method with that";
+    private static final String REFUSED = "the object is replicated, and only journaled calls reach other members;"
+            + " annotate the method with @Journaled";
     private static final String CLOSED =
-            "it is on several machines, which make the call in one order, and nobody may wait for them with the object's monitor; take"
-                    + " synchronized off the method. If there is none, weave the class with this version of Reknit";
+            "it is replicated, and a call must not hold its monitor while it waits for the cluster; remove"
+                    + " synchronized from the method. If there is none, weave the class with this version of Reknit";
 
     private final Object self;
     private final InstanceLock lock;
@@ -126,8 +126,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             ReadGate.switchOn(each);
             Method method = ReadGate.unguardedMethod(each);
             if (method != null) {
-                throw new IllegalStateException(type.getName() + " is to be on several machines, and its method "
-                        + method.getName() + " would not ask the others. See that " + each.getName()
+                throw new IllegalStateException(type.getName() + " is replicated, but its method "
+                        + method.getName() + " could read stale state. Make sure that " + each.getName()
                         + " is @Checkpointed, and weave it with this version of Reknit");
             }
         }
@@ -147,9 +147,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             if (type == type().type() && Objects.equals(key, identity.key())) {
                 return self;
             }
-            throw new StateReadException(
-                    "it refers to a " + type.getName()
-                            + ", which is durable by itself and may be elsewhere; keep its key, and let the caller find the object");
+            throw new StateReadException("it refers to a " + type.getName()
+                    + ", which is a separate durable object; keep its key, and let the caller look it up");
         }
     }
 
@@ -216,8 +215,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         UndoLog log = UndoLog.current();
         if (log != null && log.isWithin(ReplicatedObject.class)) {
             throw new IllegalStateException(
-                    method + " of " + identity + " is called by a method of another object that is on"
-                            + " several machines, which keeps calls out that this one may have to wait for. Call both from outside");
+                    method + " of " + identity + " is called by a method of another replicated object,"
+                            + " which could deadlock. Call both from outside");
         }
     }
 
@@ -240,8 +239,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         checkInUse(site.toString());
         if (JournalOwner.isInCall()) {
             throw new IllegalStateException(
-                    site + " of " + identity + " is called by a journaled call on another object, which is made"
-                            + " again after a crash, when this one is another. Ask before that call, and pass the answer");
+                    site + " of " + identity + " is called by a journaled call on another object, whose replay"
+                            + " could see a different state. Read the value before that call, and pass it in");
         }
         if (!LOCAL.contains(site.member())) {
             beginUse(site.toString());
@@ -303,7 +302,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     @Override
     public @Nullable String whyNotMade() {
-        return "it is on several machines";
+        return "is replicated";
     }
 
     // ---- for the store
