@@ -26,3 +26,20 @@ tasks.register<JavaExec>("runJar") {
     classpath(tasks.jar, configurations.runtimeClasspath)
     mainClass = application.mainClass
 }
+
+val associated = kotlin.target.compilations.create("associated") {
+    associateWith(kotlin.target.compilations["main"])
+}
+
+tasks.register<JavaExec>("runAssociated") {
+    classpath = sourceSets[associated.name].runtimeClasspath
+    mainClass = application.mainClass
+}
+
+val earlyPath = sourceSets["main"].runtimeClasspath.asPath
+
+tasks.register<JavaExec>("runEarlyPath") {
+    dependsOn(tasks.classes)
+    classpath(earlyPath.split(File.pathSeparator))
+    mainClass = application.mainClass
+}

@@ -8,10 +8,12 @@ import org.gradle.api.Project;
 import org.gradle.api.artifacts.Configuration;
 import org.gradle.api.artifacts.component.ProjectComponentIdentifier;
 import org.gradle.api.file.ConfigurableFileCollection;
+import org.gradle.api.file.Directory;
 import org.gradle.api.file.DirectoryProperty;
 import org.gradle.api.file.FileCollection;
 import org.gradle.api.plugins.JavaBasePlugin;
 import org.gradle.api.provider.Property;
+import org.gradle.api.provider.Provider;
 import org.gradle.api.tasks.SourceSet;
 import org.gradle.api.tasks.SourceSetContainer;
 import org.gradle.api.tasks.TaskProvider;
@@ -74,11 +76,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                     task.getJsonReport().convention(build.file("reports/reknit/" + sources.getName() + ".json"));
                 });
         project.getTasks().named(sources.getClassesTaskName()).configure(task -> task.dependsOn(weave));
-        // The nested action runs after those of other plugins, which may still add compilers.
-        project.afterEvaluate(first -> project.afterEvaluate(last -> {
-            replaceClasses(sources, compiled, weave);
-            UnwovenKotlinClasses.excludeFromJar(project, sources);
-        }));
+        replaceClasses(project, sources, compiled, weave.flatMap(WeaveTask::getDestinationDirectory));
         return weave;
     }
 
@@ -98,13 +96,30 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
     }
 
     private static void replaceClasses(
-            SourceSet sources, ConfigurableFileCollection compiled, TaskProvider<WeaveTask> weave) {
+            Project project, SourceSet sources, ConfigurableFileCollection compiled, Provider<Directory> woven) {
         ConfigurableFileCollection classes =
                 (ConfigurableFileCollection) sources.getOutput().getClassesDirs();
-        compiled.from(classes.getFrom().toArray()).builtBy(classes.getBuiltBy().toArray());
-        classes.setFrom(weave.flatMap(WeaveTask::getDestinationDirectory));
-        classes.builtBy(weave);
-        // A folder that is added later would silently stay unwoven.
-        classes.disallowChanges();
+        Runnable replace = () -> {
+            compiled.from(classes.getFrom().stream()
+                            .filter(each -> each != woven)
+                            .toArray())
+                    .builtBy(classes.getBuiltBy().toArray());
+            classes.setFrom(woven);
+        };
+        // Before the script can read the class path, and again after it may have been extended.
+        UnwovenKotlinClasses.excludeFromClassPath(project, sources);
+        // Any plugin may add a compiler, and the script may read the folders right afterwards.
+        project.getPlugins().all(any -> replace.run());
+        project.afterEvaluate(first -> {
+            replace.run();
+            // The nested action runs after those of other plugins.
+            project.afterEvaluate(last -> {
+                replace.run();
+                UnwovenKotlinClasses.excludeFromJar(project, sources);
+                UnwovenKotlinClasses.excludeFromClassPath(project, sources);
+                // A folder that is added later would silently stay unwoven.
+                classes.disallowChanges();
+            });
+        });
     }
 }

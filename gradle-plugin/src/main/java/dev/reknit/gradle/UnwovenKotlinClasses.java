@@ -1,6 +1,8 @@
 package dev.reknit.gradle;
 
 import java.io.File;
+import java.util.List;
+import java.util.concurrent.Callable;
 import org.gradle.api.Project;
 import org.gradle.api.file.Directory;
 import org.gradle.api.file.FileTreeElement;
@@ -8,9 +10,13 @@ import org.gradle.api.file.SourceDirectorySet;
 import org.gradle.api.provider.Provider;
 import org.gradle.api.specs.Spec;
 import org.gradle.api.tasks.SourceSet;
+import org.gradle.api.tasks.SourceSetContainer;
 import org.gradle.jvm.tasks.Jar;
 
-/** Matches the output of Kotlin's compiler, which Kotlin's plugin adds to the jar besides the source set's output. */
+/**
+ * Matches the output of Kotlin's compiler. Kotlin's plugin adds it, besides the source set's output, to the jar and to
+ * the class paths of associated compilations.
+ */
 final class UnwovenKotlinClasses implements Spec<FileTreeElement> {
     private final Provider<Directory> folder;
 
@@ -26,6 +32,21 @@ final class UnwovenKotlinClasses implements Spec<FileTreeElement> {
                 }
             });
         }
+    }
+
+    static void excludeFromClassPath(Project project, SourceSet sources) {
+        SourceSetContainer all = project.getExtensions().getByType(SourceSetContainer.class);
+        Callable<List<Directory>> folders = () -> all.stream()
+                .map(each -> each.getExtensions().findByName("kotlin"))
+                .filter(SourceDirectorySet.class::isInstance)
+                .map(each ->
+                        ((SourceDirectorySet) each).getDestinationDirectory().get())
+                .toList();
+        project.getPluginManager()
+                .withPlugin(
+                        "org.jetbrains.kotlin.jvm",
+                        kotlin -> sources.setRuntimeClasspath(
+                                sources.getRuntimeClasspath().minus(project.files(folders))));
     }
 
     @Override

@@ -117,11 +117,11 @@ class GradleTest {
     @Test
     void kotlin_isWovenWithJavaAndInTests() throws Exception {
         Path project = copy("kotlin");
-        assertThat(sandbox.gradle(project, "test run runJar").success())
-                .contains("count 1", "count 2", "retries PASSED");
+        String tasks = "test run runJar runAssociated runEarlyPath";
+        assertThat(sandbox.gradle(project, tasks).success()).contains("count 4", "retries PASSED");
         edit(project.resolve("src/main/java/Item.java"), "+= 1", "+= 10");
-        assertThat(sandbox.gradle(project, "test run runJar").success())
-                .contains("count 12", "count 22", "retries PASSED", "Reusing configuration cache");
+        assertThat(sandbox.gradle(project, tasks).success())
+                .contains("count 44", "retries PASSED", "Reusing configuration cache");
     }
 
     @Test
