@@ -39,6 +39,10 @@ final class Refusals {
                     "it is caller-sensitive, and would see its own class as the caller; guard the method that"
                             + " calls it");
         }
+        if (!type.isWoven() && InlineFunctions.contain(type, method, index)) {
+            return Optional.of("Kotlin copies an inline function into its callers, which bypasses its policies; remove"
+                    + " inline, or guard a function that it calls");
+        }
         if (isPieceOfSuspend(type, method)) {
             return Optional.of("it is part of a coroutine's state machine; annotate a named suspend function");
         }

@@ -97,6 +97,10 @@ public final class Selection {
         if (type.name().contains("$Proxy$_$$_Weld")) {
             return; // Weld copies the annotations into each of its subclasses.
         }
+        if (type.interfaces().contains("kotlin/jvm/internal/FunctionAdapter")) {
+            warnOfAdapter();
+            return;
+        }
         List<AnnotationModel> borne = new ArrayList<>(type.annotations());
         for (MethodModel each : type.methods()) {
             borne.addAll(each.annotations());
@@ -110,6 +114,21 @@ public final class Selection {
                         WeaveCode.ANNOTATION_NOT_APPLIED, new Subject(type, null, null, values, index), MADE);
                 problems.addAll(passedOver.all());
                 return;
+            }
+        }
+    }
+
+    /** Kotlin's counterpart of a method reference: a synthetic class that adapts a function to an interface. */
+    private void warnOfAdapter() {
+        for (String implemented : type.interfaces()) {
+            for (MethodModel each :
+                    index.find(implemented).map(ClassModel::methods).orElse(List.of())) {
+                MethodModel.Call body = new MethodModel.Call(type.name(), each.name(), each.descriptor(), null);
+                ClassModel.Lambda adapter = new ClassModel.Lambda(implemented, each.name(), each.descriptor(), body);
+                List<Applied> applied = each.has(Opcodes.ACC_ABSTRACT) ? origins.find(adapter) : List.of();
+                if (!applied.isEmpty()) {
+                    warnOfReference(adapter, applied, "a function");
+                }
             }
         }
     }
@@ -199,9 +218,15 @@ public final class Selection {
     private boolean isDeclared(MethodModel method) {
         boolean isBody = type.isWoven() && method.name().startsWith(Marks.PREFIX);
         return !method.isInitializer()
-                && (method.access() & GENERATED) == 0
+                && ((method.access() & GENERATED) == 0 || isReified(method))
+                && !method.name().endsWith("$$forInline")
                 && !isBody
                 && !Forwarders.contain(type, method);
+    }
+
+    /** Kotlin marks a function with a reified type parameter as synthetic, although it is in the source. */
+    private boolean isReified(MethodModel method) {
+        return method.signature() != null && !type.isWoven() && InlineFunctions.contain(type, method, index);
     }
 
     private void look(MethodModel method) {
@@ -349,17 +374,21 @@ public final class Selection {
             return;
         }
         if (body == null) {
-            Problems found = new Problems();
-            found.warning(
-                    WeaveCode.ANNOTATION_NOT_APPLIED,
-                    new Subject(type, null, null, applied.get(0).values(), index),
-                    "not applied: " + lambda.type().replace('/', '.')
-                            + " asks for it, but is implemented by a reference to "
-                            + lambda.body().name() + ", which others may call as well; write a lambda that calls it");
-            problems.addAll(found.all());
+            warnOfReference(lambda, applied, lambda.body().name());
         } else if (isWeavable(body, applied)) {
             add(body, applied, true, problems.size());
         }
+    }
+
+    private void warnOfReference(ClassModel.Lambda lambda, List<Applied> applied, String target) {
+        Problems found = new Problems();
+        found.warning(
+                WeaveCode.ANNOTATION_NOT_APPLIED,
+                new Subject(type, null, null, applied.get(0).values(), index),
+                "not applied: " + lambda.type().replace('/', '.')
+                        + " asks for it, but is implemented by a reference to " + target
+                        + ", which others may call as well; write a lambda that calls it");
+        problems.addAll(found.all());
     }
 
     private List<Applied> applied(MethodModel method, Problems found) {

@@ -27,3 +27,42 @@ class RefusedFallback {
 
     fun otherwise(cents: Cents): Long = cents.value
 }
+
+class RefusedInline {
+    @Retry
+    inline fun plain(wide: Long = 0, body: () -> Int) = body() + wide
+
+    @Retry
+    inline fun <reified T> reified(value: Any = "") = value as T
+
+    @Retry
+    suspend inline fun suspending(server: Server) = server.answer().trim()
+
+    @Retry
+    suspend inline fun tailCall(server: Server) = server.answer()
+
+    @Retry
+    private suspend inline fun hidden(server: Server) = server.answer().trim()
+
+    @Retry
+    fun plain() = plain { 1 }
+
+    @Retry
+    fun namesake() = namesake { error("failed") }
+
+    @Retry
+    suspend fun caller(server: Server) = suspending(server)
+}
+
+inline fun namesake(body: () -> Int) = body()
+
+fun interface Retried {
+    @Retry
+    suspend fun call(): String
+}
+
+class RefusedAdapter {
+    fun ofValue(function: suspend () -> String) = Retried(function)
+
+    fun ofReference(server: Server) = Retried(server::answer)
+}

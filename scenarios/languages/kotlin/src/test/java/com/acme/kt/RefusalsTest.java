@@ -33,4 +33,19 @@ class RefusalsTest {
     void fallbackWithAValueClass_isNotFoundByItsName() {
         assertThat(problems("RefusedFallback")).singleElement().asString().contains("fallbackMethod = \"otherwise\"");
     }
+
+    @Test
+    void inlineFunctions_areErrors_butTheirCallersAreNot() {
+        assertThat(problems("RefusedInline"))
+                .allMatch(each -> each.contains("remove inline"))
+                .map(each -> each.replaceFirst(".*RefusedInline.(\\w+).*", "$1"))
+                .containsExactly("plain", "reified", "suspending", "tailCall", "hidden");
+    }
+
+    @Test
+    void functionAdaptedToAnInterfaceWithPolicies_isReported() {
+        for (String each : List.of("RefusedKt$sam$com_acme_kt_Retried$0", "RefusedAdapter$ofReference$1")) {
+            assertThat(problems(each)).singleElement().asString().contains("@Retry", "write a lambda");
+        }
+    }
 }
