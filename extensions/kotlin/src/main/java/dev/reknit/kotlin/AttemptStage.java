@@ -31,6 +31,9 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
     private final CoroutineContext context;
     private Environment.Binding resources = () -> {};
 
+    /** Whether a policy has cancelled it. Only that keeps the function from starting. */
+    private volatile boolean abandoned;
+
     AttemptStage(Caller caller, SuspendedCall call, CoroutineContext inherited) {
         this.caller = caller;
         this.call = call;
@@ -46,7 +49,9 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
 
     private @Nullable Object invoke(Continuation<?> continuation) {
         try {
-            JobKt.ensureActive(job);
+            if (abandoned) {
+                JobKt.ensureActive(job);
+            }
             Object value = call.invoke(continuation);
             return value == IntrinsicsKt.getCOROUTINE_SUSPENDED() ? value : ValueClasses.box(call, value);
         } catch (Throwable failure) {
@@ -79,8 +84,12 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
     private void end(@Nullable Object value, @Nullable Throwable failure) {
         bindings.end();
         resources.close();
-        caller.ended(this, failure == null ? () -> complete(value) : () -> completeExceptionally(failure));
+        caller.ended(this, value, failure);
         Reference.reachabilityFence(call); // Retries that gave up within it refer to it weakly.
+    }
+
+    boolean mayReturnNull() {
+        return ValueClasses.isNullable(call.method());
     }
 
     void stop(CancellationException cause) {
@@ -89,6 +98,7 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
+        abandoned = true;
         stop(new CancellationException("a policy of " + call.method().getName() + " has cancelled this attempt"));
         return isCancelled();
     }

@@ -1,7 +1,9 @@
 package dev.reknit.kotlin;
 
 import dev.reknit.runtime.DeferredResult;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.SuspendedCall;
+import dev.reknit.runtime.lock.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Those jobs are not children of the caller's, which would then have to wait for attempts that have timed out.
  * Cancellation is forwarded instead. It reaches the policies only after the running attempts have ended, so locks and
- * permits are held during their cleanup, and before their outcome does, so it never counts as a failure. Thread-safe.
+ * permits are held during their cleanup, and before their {@code CancellationException} does, so it never counts as a
+ * failure. Any other outcome of an attempt counts as usual, but no further attempt starts. Thread-safe.
  */
 final class Caller {
     private final Continuation<@Nullable Object> continuation;
-    private final Class<?> valueType;
     private final CoroutineContext context;
 
     /** A child of the caller's job, which completes when that is cancelled. */
@@ -38,24 +40,43 @@ final class Caller {
 
     private final List<AttemptStage> running = new ArrayList<>(2);
 
-    /** Outcomes of attempts, held back until the cancellation has reached the policies. */
+    /** Outcomes of cancelled attempts, held back until the cancellation has reached the policies. */
     private final List<Runnable> withheld = new ArrayList<>(0);
 
     private @Nullable CompletableFuture<?> result;
     private @Nullable CancellationException cancellation;
     private boolean resumed;
 
+    /** Whether the outcome of any attempt has been passed to the policies. */
+    private boolean reported;
+
+    /** Whether the result is {@code Unit}, for which tail calls and plain fallbacks may return anything. */
+    private volatile boolean returnsUnit;
+
     Caller(Continuation<@Nullable Object> continuation, Class<?> valueType) {
         this.continuation = IntrinsicsKt.intercepted(continuation);
-        this.valueType = valueType;
+        this.returnsUnit = valueType == Unit.class;
         this.context = continuation.getContext();
         this.watcher = JobKt.Job(context.get(Job.Key));
     }
 
-    void start(DeferredResult.Call<Object> call) {
+    void start(DeferredResult.Call<Object> call, @Nullable SuspendedCall enclosing) {
+        if (dispatcher() != null) {
+            make(call);
+            return;
+        }
+        // An unconfined coroutine runs on the stack of whoever resumed it, whose locks and deadline are not its own.
+        Lease.without(() -> {
+            try (Environment.Binding withoutDeadline = SuspendedCall.hideDeadline();
+                    Environment.Binding withOwnState = enclosing == null ? () -> {} : enclosing.enter()) {
+                make(call);
+            }
+        });
+    }
+
+    private void make(DeferredResult.Call<Object> call) {
         CompletableFuture<@Nullable Object> started;
         try {
-            JobKt.ensureActive(context);
             watcher.invokeOnCompletion(cause -> {
                 if (cause != null) {
                     cancel(watcher.getCancellationException());
@@ -72,42 +93,56 @@ final class Caller {
         }
         var unused = started.whenComplete((value, failure) -> {
             if (claim()) {
-                resume(
-                        failure != null
-                                ? ResultKt.createFailure(failure)
-                                : valueType == Unit.class ? Unit.INSTANCE : value);
+                resume(outcome(value, failure));
             }
         });
         finishCancellation();
     }
 
+    private @Nullable Object outcome(@Nullable Object value, @Nullable Throwable failure) {
+        return failure != null ? ResultKt.createFailure(failure) : returnsUnit ? Unit.INSTANCE : value;
+    }
+
+    /** A cancelled caller still gets an attempt that need not wait, because the function may be its cleanup. */
     private CompletionStage<?> launch(SuspendedCall call) {
         AttemptStage attempt = new AttemptStage(this, call, context);
+        CancellationException cause;
         synchronized (this) {
-            if (cancellation != null) {
+            cause = cancellation;
+            if (cause != null && (result != null || reported)) {
                 return new CompletableFuture<>(); // The pending cancellation of the call completes it.
             }
             running.add(attempt);
+        }
+        if (cause != null) {
+            attempt.stop(cause);
         }
         attempt.start();
         return attempt;
     }
 
     /** Reports the outcome of an attempt to the policies. */
-    void ended(AttemptStage attempt, Runnable report) {
+    void ended(AttemptStage attempt, @Nullable Object value, @Nullable Throwable failure) {
+        if (returnsUnit && value == null && attempt.mayReturnNull()) {
+            returnsUnit = false;
+        }
+        Runnable report =
+                failure == null ? () -> attempt.complete(value) : () -> attempt.completeExceptionally(failure);
         boolean withhold;
         synchronized (this) {
-            running.remove(attempt);
-            withhold = cancellation != null;
+            withhold = cancellation != null && failure instanceof CancellationException;
+            reported |= !withhold;
             if (withhold) {
                 withheld.add(report);
             }
         }
-        if (withhold) {
-            finishCancellation();
-        } else {
+        if (!withhold) {
             report.run();
         }
+        synchronized (this) {
+            running.remove(attempt); // Only now, so that a cancellation cannot overtake the outcome.
+        }
+        finishCancellation();
     }
 
     private void cancel(CancellationException cause) {
@@ -124,7 +159,7 @@ final class Caller {
         dispatch(this::finishCancellation);
     }
 
-    /** Returns whether the outcome of the policies is to be delivered, which it is unless the caller is cancelled. */
+    /** Returns whether the outcome of the policies is delivered at once, which it is unless the caller is cancelled. */
     private synchronized boolean claim() {
         resumed |= cancellation == null;
         return cancellation == null;
@@ -133,6 +168,7 @@ final class Caller {
     private void finishCancellation() {
         CompletableFuture<?> call;
         CancellationException cause;
+        boolean finished;
         synchronized (this) {
             call = result;
             cause = cancellation;
@@ -140,12 +176,13 @@ final class Caller {
                 return;
             }
             resumed = true;
+            finished = call.isDone() && reported && withheld.isEmpty();
         }
         call.cancel(true);
         withheld.forEach(Runnable::run);
         // A resource that won the race is delivered, because nobody else would close it.
-        Object value = call.isCompletedExceptionally() ? null : call.join();
-        resume(value instanceof AutoCloseable ? value : ResultKt.createFailure(cause));
+        var unused = call.whenComplete((value, failure) ->
+                resume(outcome(value, finished || value instanceof AutoCloseable ? failure : cause)));
     }
 
     private void resume(@Nullable Object outcome) {

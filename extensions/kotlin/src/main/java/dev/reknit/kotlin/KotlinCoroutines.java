@@ -16,7 +16,7 @@ public final class KotlinCoroutines implements Coroutines {
     @Override
     @SuppressWarnings("unchecked") // The value comes from the function that the continuation was passed to.
     public Object suspend(DeferredResult.Call<Object> call, Object continuation, Class<?> valueType) {
-        new Caller((Continuation<@Nullable Object>) continuation, valueType).start(call);
+        new Caller((Continuation<@Nullable Object>) continuation, valueType).start(call, enclosing(continuation));
         return IntrinsicsKt.getCOROUTINE_SUSPENDED();
     }
 

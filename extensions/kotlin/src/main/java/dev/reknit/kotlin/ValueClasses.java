@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import kotlin.Metadata;
 import kotlin.metadata.Attributes;
 import kotlin.metadata.KmFunction;
@@ -32,12 +33,8 @@ final class ValueClasses {
         }
     };
 
-    private static final ClassValue<Map<Method, Boolean>> ALWAYS_UNBOXED = new ClassValue<>() {
-        @Override
-        protected Map<Method, Boolean> computeValue(Class<?> owner) {
-            return new ConcurrentHashMap<>();
-        }
-    };
+    private static final Predicate<Method> NULLABLE = cached(ValueClasses::readNullable);
+    private static final Predicate<Method> BRIDGED = cached(ValueClasses::hasBridge);
 
     private ValueClasses() {}
 
@@ -49,11 +46,22 @@ final class ValueClasses {
         // Null and a box may each be the result itself or the content of one.
         boolean ambiguous = value == null || call.valueType().isInstance(value);
         Method function = call.method();
-        boolean unboxed = !ambiguous
-                || ALWAYS_UNBOXED
-                        .get(function.getDeclaringClass())
-                        .computeIfAbsent(function, each -> !isNullable(each) && !hasBridge(each));
+        boolean unboxed = !ambiguous || (!isNullable(function) && !BRIDGED.test(function));
         return unboxed ? box.invoke(null, value) : value;
+    }
+
+    static boolean isNullable(Method function) {
+        return NULLABLE.test(function);
+    }
+
+    private static Predicate<Method> cached(Predicate<Method> test) {
+        ClassValue<Map<Method, Boolean>> answers = new ClassValue<>() {
+            @Override
+            protected Map<Method, Boolean> computeValue(Class<?> owner) {
+                return new ConcurrentHashMap<>();
+            }
+        };
+        return function -> answers.get(function.getDeclaringClass()).computeIfAbsent(function, test::test);
     }
 
     /** A function that overrides one with a wider result has a bridge, and returns the box. */
@@ -69,7 +77,7 @@ final class ValueClasses {
         return function.getName().replaceFirst("-.*", "");
     }
 
-    private static boolean isNullable(Method function) {
+    private static boolean readNullable(Method function) {
         JvmMethodSignature signature = new JvmMethodSignature(
                 function.getName(),
                 MethodType.methodType(Object.class, function.getParameterTypes())

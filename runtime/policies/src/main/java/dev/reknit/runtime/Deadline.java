@@ -118,6 +118,15 @@ public final class Deadline {
         };
     }
 
+    static Environment.Binding unbind() {
+        Deadline before = BOUND.get();
+        if (before == null) {
+            return () -> {};
+        }
+        BOUND.remove();
+        return () -> BOUND.set(before);
+    }
+
     @Override
     public String toString() {
         return environment == null ? "Deadline[none]" : "Deadline[in " + Duration.ofNanos(leftNanos()) + "]";

@@ -113,9 +113,15 @@ public final class SuspendedCall {
         if (environment != Environment.current()) {
             bindings.push(environment.bind());
         }
+        bindings.push(hideDeadline());
         bindings.push(deadline.bind());
         resources.forEach(each -> bindings.push(each.enter()));
         return () -> close(bindings);
+    }
+
+    /** Hides the deadline that is bound to the current thread, until the result is closed. */
+    public static Environment.Binding hideDeadline() {
+        return Deadline.unbind();
     }
 
     private static void close(Deque<Environment.Binding> bindings) {

@@ -107,3 +107,9 @@ class Exclusive {
         }
     }
 }
+
+class Holder {
+    @Timeout(600_000)
+    @Locked(value = "holder", maxWait = 0)
+    suspend fun call(body: suspend () -> Any?) = body()
+}

@@ -32,6 +32,9 @@ class Server(private vararg val steps: String) : Answering {
             "fail" -> throw busy
             "hang" -> try { awaitCancellation() } finally { cancelled++ }
             "slow cleanup" -> try { awaitCancellation() } finally { withContext(NonCancellable) { gate.await() } }
+            "failed cleanup" -> try { awaitCancellation() } finally { throw busy }
+            "save" -> withContext(NonCancellable) { gate.await().let { "saved" } }
+            "open" -> open().let { awaitCancellation() }
             "wait" -> gate.await().let { "tea" }.also { finished++ }
             "lose lease" -> Lease.lost { _, token -> token + 1 }.let { awaitCancellation() }
             "own timeout" -> withTimeout(0) { "late" }
@@ -51,6 +54,17 @@ class Launcher(context: CoroutineContext) {
 
     class Call(private val job: Job, val outcome: CompletableFuture<Any?>) {
         fun cancel() = job.cancel()
+    }
+
+    /** Calls a function from a coroutine that is already cancelled, as a `finally` block does. */
+    fun startCancelled(body: suspend () -> Any?) = start {
+        currentCoroutineContext().cancel()
+        body()
+    }
+
+    fun startWhenOpen(server: Server, body: suspend () -> Any?) = start {
+        server.gate.await()
+        body()
     }
 
     /** The outcome is the value, or the exception itself. */

@@ -70,6 +70,9 @@ open class Functions : Contract, Generic<Result<String>> {
     @Thrice
     suspend fun cents() = Cents(7)
 
+    @Thrice
+    suspend fun optional(task: Runnable?) = task?.run()
+
     suspend fun valueClasses() =
         listOf(result(null), result(result(1)), topLevelResult(), noName(), noResult(), failed(), cents().value)
 

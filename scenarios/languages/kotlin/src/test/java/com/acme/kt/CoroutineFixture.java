@@ -30,8 +30,12 @@ abstract class CoroutineFixture {
         assertThat(Lease.tokens()).isEmpty();
     }
 
+    Launcher launcher() {
+        return new Launcher((Runnable task) -> time.schedule(0, task));
+    }
+
     Call start(Function1<Continuation<Object>, Object> body) {
-        Call call = new Launcher((Runnable task) -> time.schedule(0, task)).start(body);
+        Call call = launcher().start(body);
         pass(0);
         return call;
     }

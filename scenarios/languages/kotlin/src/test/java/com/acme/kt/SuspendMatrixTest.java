@@ -142,16 +142,16 @@ class SuspendMatrixTest extends CoroutineFixture {
     }
 
     @Test
-    void resultAfterTimeoutOrCancellation_isClosed() {
+    void lateResult_isClosedAfterATimeout_andDeliveredAfterCancellation() {
         AtomicInteger closed = new AtomicInteger();
         Runnable onClose = closed::incrementAndGet;
         start(next -> new Functions().lateResource(new Server("hang"), onClose, next));
         pass(500);
         assertThat(closed).hasValue(1);
-        start(next -> new Functions().lateResource(new Server("hang"), onClose, next))
-                .cancel();
-        pass(0);
-        assertThat(closed).hasValue(2);
+        Call call = start(next -> new Functions().lateResource(new Server("hang"), onClose, next));
+        call.cancel();
+        assertThat(after(0, call)).isInstanceOf(AutoCloseable.class);
+        assertThat(closed).hasValue(1);
     }
 
     @Test
@@ -227,5 +227,35 @@ class SuspendMatrixTest extends CoroutineFixture {
     void lostLease_cancelsTheAttempt() {
         Server server = new Server("lose lease");
         assertThat(after(0, start(Policy.LOCK, server))).isInstanceOf(LockedException.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void cancelledCaller_runsNonCancellableWorkOnly(Policy policy) {
+        Server server = new Server("hang at once", "save at once");
+        Call hanging = launcher().startCancelled(next -> policy.getCall().invoke(offers, server, next));
+        assertThat(after(1_000, hanging)).isInstanceOf(CancellationException.class);
+        assertThat(server.getAttempts()).isEqualTo(1);
+
+        Call saving = launcher().startCancelled(next -> policy.getCall().invoke(offers, server, next));
+        assertThat(after(0, saving)).isEqualTo("running");
+        server.open();
+        assertThat(after(0, saving)).isEqualTo("saved");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void failedCleanup_isThrownUnlessAPolicyHandlesIt_andNeverRetried(Policy policy) {
+        Server server = new Server("failed cleanup");
+        Call call = start(policy, server);
+        call.cancel();
+        Object outcome = after(1_000, call);
+        switch (policy) {
+            case PLAIN, HANDLER -> assertThat(outcome).isEqualTo("cached");
+            case RETRY, POLL, CLASSIFIED, FALLBACK, ALTERNATE, ALL ->
+                assertThat(outcome).isInstanceOf(CancellationException.class);
+            default -> assertThat(outcome).isSameAs(server.getBusy());
+        }
+        assertThat(server.getAttempts()).isEqualTo(1);
     }
 }

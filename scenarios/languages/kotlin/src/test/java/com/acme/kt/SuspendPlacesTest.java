@@ -46,4 +46,10 @@ class SuspendPlacesTest extends CoroutineFixture {
         assertThat(after(0, start(next -> functions.length(new Server("fail"), next))))
                 .isEqualTo(0);
     }
+
+    @Test
+    void nullableUnit_keepsItsNull() {
+        assertThat(after(0, start(next -> functions.optional(null, next)))).isNull();
+        assertThat(after(0, start(next -> functions.optional(() -> {}, next)))).isEqualTo(Unit.INSTANCE);
+    }
 }

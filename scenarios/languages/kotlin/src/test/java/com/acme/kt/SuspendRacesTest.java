@@ -3,6 +3,7 @@ package com.acme.kt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.kt.Launcher.Call;
+import dev.reknit.LockedException;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,24 @@ class SuspendRacesTest {
             }
         }
         assertThat(exclusive.getOverlaps()).hasValue(0);
+    }
+
+    @Test
+    void unconfinedCoroutine_takesNeitherLockNorDeadlineFromTheAttemptThatResumesIt() throws Exception {
+        Holder holder = new Holder();
+        Server server = new Server("open");
+        Launcher unconfined = new Launcher(Dispatchers.getUnconfined());
+        Call locked = unconfined.startWhenOpen(server, next -> holder.call(any -> "entered", next));
+        Call untimed = unconfined.startWhenOpen(server, next -> new Offers().plain(new Server("deadline"), next));
+        Call holding = new Launcher(Dispatchers.getIO()).start(next -> holder.call(server::answer, next));
+
+        assertThat(outcome(locked)).isInstanceOf(LockedException.class);
+        assertThat(outcome(untimed)).isEqualTo("none");
+        holding.cancel();
+        assertThat(outcome(holding)).isInstanceOf(CancellationException.class);
+
+        Call nested = unconfined.start(next -> holder.call(inner -> holder.call(any -> "entered", inner), next));
+        assertThat(outcome(nested)).isEqualTo("entered");
     }
 
     private static Object outcome(Call call) throws Exception {
