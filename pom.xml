@@ -31,8 +31,6 @@
         <module>agent</module>
         <module>cli</module>
         <module>maven-plugin</module>
-        <module>gradle-plugin</module>
-        <module>gradle-plugin/marker</module>
         <module>extensions</module>
         <module>distribution</module>
         <!-- Not published, but Maven resolves it as a test dependency of reknit-jdbc even when tests are skipped. -->
@@ -560,6 +558,19 @@
                 <module>benchmarks</module>
             </modules>
         </profile>
+        <!-- The Gradle plugin is compiled against an installed Gradle, whose API is not in Maven Central. -->
+        <profile>
+            <id>gradle</id>
+            <activation>
+                <property>
+                    <name>gradle.home</name>
+                </property>
+            </activation>
+            <modules>
+                <module>gradle-plugin</module>
+                <module>gradle-plugin/marker</module>
+            </modules>
+        </profile>
         <!-- Runs behaviours and woven classes on a newer JDK, too. Elsewhere: -Pnewer-java -Dnewer.java.home=... -->
         <profile>
             <id>newer-java</id>
@@ -674,6 +685,8 @@
                 <test.jvm.options>-XX:+TieredCompilation</test.jvm.options>
             </properties>
             <modules>
+                <module>gradle-plugin</module>
+                <module>gradle-plugin/marker</module>
                 <module>scenarios/builds</module>
                 <module>scenarios/spring-boot</module>
                 <module>scenarios/spring-boot-3</module>

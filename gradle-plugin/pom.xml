@@ -16,26 +16,6 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-weaver</artifactId>
         </dependency>
-        <!-- Gradle does not publish its API to Maven Central. This redistribution is only compiled against. -->
-        <dependency>
-            <groupId>dev.gradleplugins</groupId>
-            <artifactId>gradle-api</artifactId>
-            <version>8.11.1</version>
-            <scope>provided</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <!-- The API's overloads refer to Groovy's closures. -->
-        <dependency>
-            <groupId>org.codehaus.groovy</groupId>
-            <artifactId>groovy</artifactId>
-            <version>3.0.22</version>
-            <scope>provided</scope>
-        </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>
@@ -55,14 +35,69 @@
 
     <build>
         <plugins>
+            <!-- The names of Gradle's jars change with its version, so they cannot be declared as dependencies. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <!-- The tests with a real Gradle are in scenarios/builds. -->
-                    <classpathDependencyExcludes>dev.gradleplugins:gradle-api</classpathDependencyExcludes>
-                </configuration>
+                <artifactId>maven-antrun-plugin</artifactId>
+                <version>3.1.0</version>
+                <executions>
+                    <execution>
+                        <id>gradle-api</id>
+                        <phase>process-resources</phase>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <exportAntProperties>true</exportAntProperties>
+                            <target>
+                                <fail unless="gradle.home">The Gradle plugin is compiled against Gradle. Add -Dgradle.home=FOLDER.</fail>
+                                <available property="gradle.found" file="${gradle.home}/lib/plugins"/>
+                                <fail unless="gradle.found">${gradle.home} has no lib/plugins. Set -Dgradle.home to the absolute path of a Gradle installation.</fail>
+                                <pathconvert property="gradle.classpath" dirsep="/">
+                                    <path refid="maven.compile.classpath"/>
+                                    <fileset dir="${gradle.home}/lib" includes="*.jar plugins/gradle-*.jar"/>
+                                </pathconvert>
+                            </target>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-compile</id>
+                        <configuration>
+                            <compilerArgs combine.children="append" combine.self="merge">
+                                <!-- The manifests of Gradle's jars name files that do not exist. -->
+                                <arg>-Xlint:-path</arg>
+                                <arg>-classpath</arg>
+                                <arg>${gradle.classpath}</arg>
+                            </compilerArgs>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <configuration>
+                            <additionalOptions>
+                                <additionalOption>-classpath "${gradle.classpath}"</additionalOption>
+                            </additionalOptions>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

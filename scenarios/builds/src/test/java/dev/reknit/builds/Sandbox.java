@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +19,6 @@ final class Sandbox implements AutoCloseable {
     static final Path STAGED = Path.of("target/repository").toAbsolutePath();
     static final Path LOCAL = Path.of(System.getProperty("builds.localRepository"));
 
-    private static final String PACKAGE = "gradle=9.3.1";
     private static final String JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private final Path log = Path.of("target/build.log").toAbsolutePath();
@@ -62,7 +60,8 @@ final class Sandbox implements AutoCloseable {
         builder.environment()
                 .putAll(Map.of(
                         "GRADLE",
-                        installation().resolve("bin/gradle").toString(),
+                        Path.of(System.getProperty("gradle.home"), "bin", "gradle")
+                                .toString(),
                         "GRADLE_USER_HOME",
                         home.toString(),
                         "JAVA_HOME",
@@ -72,28 +71,6 @@ final class Sandbox implements AutoCloseable {
         shell = builder.start();
         commands = shell.outputWriter();
         statuses = shell.inputReader();
-    }
-
-    private static Path installation() throws Exception {
-        String given = System.getProperty("gradle.home");
-        Path folder = Path.of(given == null ? "target/gradle" : given).toAbsolutePath();
-        if (given == null && !Files.exists(folder.resolve("bin/gradle"))) {
-            Process install = new ProcessBuilder(
-                            "micromamba",
-                            "create",
-                            "-qy",
-                            "--no-deps",
-                            "-p",
-                            folder.toString(),
-                            "-c",
-                            "conda-forge",
-                            PACKAGE)
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(install.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(install.waitFor()).as(output).isZero();
-        }
-        return folder;
     }
 
     Build gradle(Path project, String arguments) throws IOException {
