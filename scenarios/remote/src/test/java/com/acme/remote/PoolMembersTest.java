@@ -105,15 +105,24 @@ class PoolMembersTest {
         @Redundant(from = "all", id = "region")
         Api named;
 
-        @Redundant(from = "all", probe = "isReady")
-        Api probed;
-
         Service(Iterable<Api> all) {
             this.all = all;
         }
 
         String region(Provider provider) {
             return provider.region;
+        }
+    }
+
+    /** Create it inside a test: in a field initializer, its probes would start in real time and read the members. */
+    static class ProbedService {
+        final Iterable<Api> all;
+
+        @Redundant(from = "all", probe = "isReady")
+        Api probed;
+
+        ProbedService(Iterable<Api> all) {
+            this.all = all;
         }
 
         @Probe(interval = 1000, timeout = 60_000)
@@ -251,6 +260,7 @@ class PoolMembersTest {
 
     @Test
     void member_getsNoCallsBeforeItsFirstGoodProbe(VirtualTime time) {
+        ProbedService service = new ProbedService(members);
         unready.addAll(List.of("p0", "new"));
         assertThat(service.probed.get()).isEqualTo("p1");
         names.add(0, "new");
@@ -265,6 +275,7 @@ class PoolMembersTest {
 
     @Test
     void figures_followProbes(VirtualTime time) {
+        ProbedService service = new ProbedService(members);
         service.probed.get();
         probe(time, 0);
         down.addAll(names);
