@@ -60,7 +60,7 @@
         <!-- JVMs that share the tests of a module with many. In the long form one has the machine to itself. -->
         <test.jvms>2</test.jvms>
         <!-- Tests end before the second compiler or a concurrent collector pays. -Pslow uses both. -->
-        <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.options>
+        <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.options>
 
         <!-- What a program carries. -->
         <aspectj.version>1.9.27</aspectj.version>

@@ -312,6 +312,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
+                    <!-- For the JVMs that the smoke test starts. -->
+                    <environmentVariables>
+                        <JAVA_TOOL_OPTIONS>${test.jvm.options}</JAVA_TOOL_OPTIONS>
+                    </environmentVariables>
                     <systemPropertyVariables>
                         <reknit.agent>${maven.multiModuleProjectDirectory}/agent/target/reknit-agent.jar</reknit.agent>
                         <!-- Another run on the machine does no harm where no time is looked at. -->

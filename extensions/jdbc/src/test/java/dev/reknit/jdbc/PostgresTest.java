@@ -291,7 +291,8 @@ class PostgresTest {
     @Test
     void processAndServerKilledInTurn_loseNothingAcknowledged() throws Exception {
         List<Integer> acknowledged = new ArrayList<>();
-        for (int round = 0; round < 6; round++) {
+        int rounds = Boolean.getBoolean("reknit.slow") ? 6 : 2;
+        for (int round = 0; round < rounds; round++) {
             try (StoreUser user = StoreUser.start(server.url(), "tortured", "1s")) {
                 for (int i = 0; i < 30; i++) {
                     int number = acknowledged.size();

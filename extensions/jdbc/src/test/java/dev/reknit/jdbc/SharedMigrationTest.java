@@ -79,7 +79,8 @@ class SharedMigrationTest {
         AtomicBoolean crashed = new AtomicBoolean(true);
         int step = 0;
         while (crashed.getAndSet(false)) {
-            name = "carts " + ++step;
+            step += Boolean.getBoolean("reknit.slow") ? 1 : 3;
+            name = "carts " + step;
             writeOld("ann", 1);
             writeOld("bob", 2);
             database.run("drop table if exists reknit_object");

@@ -38,7 +38,7 @@ class UpgradeTest {
             assertThat(upgrade.recoverWithoutServices(disk)).isEqualTo(expected.get(1));
 
             boolean crashes = SLOW || (object == ORDER_BOOK && form == Form.PLAIN);
-            for (int at = 1; crashes && at <= operations; at++) {
+            for (int at = 1; crashes && at <= operations; at += SLOW ? 1 : 5) {
                 for (int loss = 0; loss < (SLOW && object == ORDER_BOOK ? WAYS_OF_LOSS : 1); loss++) {
                     upgrade.crashAndContinue(ReleasedStore.disk(folder), at, at + loss, expected);
                 }

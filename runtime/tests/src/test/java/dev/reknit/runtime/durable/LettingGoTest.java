@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /** Objects that nobody uses any more: what they have is saved, and others take their place. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class LettingGoTest {
-    private static final int REQUESTS = 300;
+    private static final int REQUESTS = Boolean.getBoolean("reknit.slow") ? 300 : 60;
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -193,7 +193,7 @@ class MovedClassTest {
         CrashSuite suite = CrashSuite.of(Moving::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
                 ? suite.seeds(0, 6).secondCrashes(20).run()
-                : suite.seeds(0, 2).operations(4).secondCrashes(1_000).run();
+                : suite.seeds(0, 2).operations(7).secondCrashes(1_000).run();
         assertThat(report.operations()).isGreaterThan(60);
     }
 

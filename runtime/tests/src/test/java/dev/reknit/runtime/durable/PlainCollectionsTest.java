@@ -162,7 +162,8 @@ class PlainCollectionsTest {
     @Test
     void sameCalls_areNoDifference_whicheverProcessHasCollectionsThatLog() {
         Random dice = new Random(1);
-        for (int process = 0; process < 150; process++) {
+        int processes = Boolean.getBoolean("reknit.slow") ? 150 : 40;
+        for (int process = 0; process < processes; process++) {
             World world = new World(disk);
             Desk desk = new Desk();
             for (int i = 0; i < 30; i++) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A process that writes, killed at random, again and again on one folder. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class KilledProcessTest {
-    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 5;
+    private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
     private static final int MOST_LINES = 600;
 
     @TempDir

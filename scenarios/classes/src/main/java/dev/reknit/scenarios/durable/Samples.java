@@ -76,6 +76,9 @@ import org.jspecify.annotations.Nullable;
 public final class Samples {
     private static final String ODD = "\u0000 \u00ff \u0100 \ud83d\ude00 \ud800";
 
+    /** The size of the largest sample of each collection class. */
+    private static final int MANY = Integer.getInteger("samples.many", 200);
+
     private final Map<String, List<@Nullable Object>> all = new LinkedHashMap<>();
 
     private Samples() {
@@ -228,7 +231,7 @@ public final class Samples {
             odd.add(1, null);
         }
         List<@Nullable Object> many = new ArrayList<>();
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < MANY; i++) {
             many.add("number " + i);
         }
         return List.of(List.of(), List.of("one"), odd, many);
@@ -315,7 +318,7 @@ public final class Samples {
     }
 
     private void fixed() {
-        Object[] many = IntStream.range(0, 100_000).boxed().toArray();
+        Object[] many = IntStream.range(0, 5 * MANY).boxed().toArray();
         add(
                 "List.of",
                 List.of(),

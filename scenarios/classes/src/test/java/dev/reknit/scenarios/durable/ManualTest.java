@@ -82,6 +82,11 @@ class ManualTest {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Dfile.encoding=UTF-8"));
+        // Large collections test the encoding, which does not depend on the way of weaving.
+        if (Boolean.getBoolean("reknit.slow")
+                || System.getProperty("reknit.scenarios.way", "").endsWith("by-maven-plugin")) {
+            command.add("-Dsamples.many=20000");
+        }
         for (String each : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (each.startsWith("-javaagent:") && each.contains("reknit")) {
                 command.add(each);
