@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +42,17 @@ final class Client {
         this.random = new Random(seed + number);
     }
 
-    /** Writes until the server does not answer any more. */
-    void writeUntilKilled(int port) {
+    /** Writes until the server does not answer any more. Counts the latch down after the first change, or on failure. */
+    void writeUntilKilled(int port, CountDownLatch started) {
         try {
             while (true) {
                 change(port);
+                started.countDown();
             }
         } catch (IOException | InterruptedException killed) {
             unanswered++;
+        } finally {
+            started.countDown();
         }
     }
 

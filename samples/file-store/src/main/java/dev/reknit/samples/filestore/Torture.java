@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class Torture implements Callable<Integer> {
     @Option(
             names = "--longest",
             defaultValue = "1500",
-            description = "It lives up to so many milliseconds. Default: ${DEFAULT-VALUE}")
+            description = "It lives up to so many milliseconds after its first change. Default: ${DEFAULT-VALUE}")
     private int longest;
 
     @Option(names = "--seed", description = "Chooses the changes and the moments. Default: another one each time")
@@ -121,12 +122,14 @@ final class Torture implements Callable<Integer> {
     }
 
     private static void write(List<Client> writers, ServerProcess server, int lives) throws InterruptedException {
+        CountDownLatch started = new CountDownLatch(1);
         List<Thread> threads = new ArrayList<>();
         for (Client each : writers) {
-            Thread thread = new Thread(() -> each.writeUntilKilled(server.port()));
+            Thread thread = new Thread(() -> each.writeUntilKilled(server.port(), started));
             thread.start();
             threads.add(thread);
         }
+        started.await();
         Thread.sleep(lives);
         server.kill();
         for (Thread each : threads) {
