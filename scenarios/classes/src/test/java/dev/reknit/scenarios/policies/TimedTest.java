@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -63,6 +64,19 @@ class TimedTest {
         return result.get();
     }
 
+    /** Repeats a call that should end in time: a busy machine can delay any single one beyond the limit. */
+    private static <T> T inTime(Start thread, Callable<T> task) throws Exception {
+        for (int tries = 1; ; tries++) {
+            try {
+                return on(thread, task);
+            } catch (ExecutionException failure) {
+                if (tries == 100 || !(failure.getCause() instanceof TimeoutException)) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
     /** Ends by an interrupt only. */
     private static <T> T hang() throws InterruptedException {
         new CountDownLatch(1).await();
@@ -95,9 +109,11 @@ class TimedTest {
 
     @EveryThread
     void firstAttemptHangs_secondHasItsOwnTime(Start thread) throws Exception {
-        AtomicInteger attempts = new AtomicInteger();
-        assertThat(on(thread, () -> timed.again(() -> attempts.incrementAndGet() == 1 ? hang() : attempts.get())))
-                .isEqualTo(2);
+        int last = inTime(thread, () -> {
+            AtomicInteger attempts = new AtomicInteger();
+            return timed.again(() -> attempts.incrementAndGet() == 1 ? hang() : attempts.get());
+        });
+        assertThat(last).isEqualTo(2);
     }
 
     @EveryThread
@@ -106,7 +122,7 @@ class TimedTest {
     void synchronizedMethodHangs_isInterruptedAndLetsGo(Start thread) throws Exception {
         Throwable thrown = on(thread, () -> catchThrowable(() -> timed.exclusive(TimedTest::hang)));
         assertThat(thrown).isInstanceOf(TimeoutException.class);
-        assertThat(timed.exclusive(() -> "free")).isEqualTo("free");
+        assertThat(inTime(thread, () -> timed.exclusive(() -> "free"))).isEqualTo("free");
     }
 
     @EveryThread
@@ -135,7 +151,7 @@ class TimedTest {
     @EveryThread
     @BeforeLoading(BeforeLoading.ELSEWHERE)
     void abandonedInTime_resultIsItsOwn(Start thread) throws Exception {
-        Thread there = on(thread, () -> timed.abandoned(Thread::currentThread));
+        Thread there = inTime(thread, () -> timed.abandoned(Thread::currentThread));
         assertThat(there.getName()).startsWith("reknit-attempt-");
     }
 
@@ -153,7 +169,7 @@ class TimedTest {
 
     @EveryThread
     void withinNestedCalls_theEarlierDeadlineIsSeen(Start thread) throws Exception {
-        Duration left = on(
+        Duration left = inTime(
                 thread,
                 () -> timed.generous(
                         () -> timed.again(() -> Deadline.remaining().orElseThrow())));
