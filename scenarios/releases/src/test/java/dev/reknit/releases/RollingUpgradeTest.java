@@ -3,7 +3,9 @@ package dev.reknit.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +43,7 @@ class RollingUpgradeTest {
 
     @Test
     void upgradeUnderLoad_losesAndRepeatsNothing() throws Exception {
+        Files.writeString(folder.resolve("secret"), "s".repeat(32));
         for (String each : NAMES) {
             start(System.getProperty("releasedClassPath"), each);
         }
@@ -100,7 +103,10 @@ class RollingUpgradeTest {
     }
 
     private void start(String classPath, String name) throws IOException {
-        members.put(name, new Application(classPath, folder, Setup.member(name, ports)));
+        List<String> settings = new ArrayList<>(List.of(Setup.member(name, ports)));
+        // Each release must accept the certificate that the other derives from the secret.
+        settings.add("store.default.secret=file:" + folder.resolve("secret"));
+        members.put(name, new Application(classPath, folder, settings.toArray(String[]::new)));
         members.get(name).send("sessions");
     }
 }
