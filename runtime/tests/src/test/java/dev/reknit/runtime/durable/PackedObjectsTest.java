@@ -153,6 +153,21 @@ class PackedObjectsTest {
     }
 
     @Test
+    void damagedCheckpoint_doesNotReplaceTheJournal() {
+        Trolley trolley = new Trolley("ann");
+        trolley.add("tea");
+        Checkpoints.checkpoint(trolley);
+        trolley.add("milk");
+        Checkpoints.checkpoint(trolley);
+        crash(() -> flipBit(snapshots().get(snapshots().size() - 1), length -> length - 36));
+        Trolley.of("bob").count();
+        compact();
+        crash();
+
+        assertThat(Trolley.of("ann").articles()).containsExactly("tea", "milk");
+    }
+
+    @Test
     void quietKey_doesNotKeepTheJournal() {
         world.environment().configuration().set("reknit.store.default.maxLogBytes", "8192");
         Trolley.of("quiet").add("tea");

@@ -197,6 +197,7 @@ final class Compaction {
             return PackEntry.tombstone(identity);
         }
         PackedObject packed = new ObjectCompaction(identity, source, position, isPassive(identity, logged))
+                .fromIntactFiles()
                 .run(LogVolume.PACKED_BYTES, absorbs);
         CheckpointDirectory.Entry entry = entries.get(identity);
         long superseded = packed.file();

@@ -20,6 +20,7 @@ import dev.reknit.runtime.store.StoreException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ public final class ObjectCompaction {
     private final boolean isPassive;
 
     /** The newest usable checkpoint file, after those that it builds on. */
-    private final List<StoredCheckpoint> chain;
+    private List<StoredCheckpoint> chain;
 
     private final List<PackedObject.Carried> carried = new ArrayList<>();
     private long carriedBytes;
@@ -63,14 +64,30 @@ public final class ObjectCompaction {
         this.previous = source.packed();
         this.until = until;
         this.isPassive = isPassive;
-        this.chain = newestChain(source);
+        this.chain = newestChain(source, any -> true);
         this.millis = previous == null ? 0 : previous.millis();
     }
 
-    private static List<StoredCheckpoint> newestChain(ObjectSource source) {
+    /** Passes over damaged files, as recovery does, so that the records which replace them are not discarded. */
+    ObjectCompaction fromIntactFiles() {
+        long floor = previous == null ? 0 : previous.floor();
+        chain = newestChain(source, files -> files.get(files.size() - 1).position() <= floor || isIntact(files));
+        return this;
+    }
+
+    private boolean isIntact(List<StoredCheckpoint> files) {
+        try {
+            files.forEach(each -> source.read(each, (type, bytes) -> {}));
+            return true;
+        } catch (StoreCorruptException damaged) {
+            return false;
+        }
+    }
+
+    private static List<StoredCheckpoint> newestChain(ObjectSource source, Predicate<List<StoredCheckpoint>> isUsable) {
         for (StoredCheckpoint each : source.files()) {
             List<StoredCheckpoint> chain = source.continues(each) ? source.chain(each) : null;
-            if (chain != null) {
+            if (chain != null && isUsable.test(chain)) {
                 return chain;
             }
         }
