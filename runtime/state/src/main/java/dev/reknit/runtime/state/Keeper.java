@@ -34,9 +34,9 @@ public abstract class Keeper {
     private static final long NUMBERS = (1L << NUMBER_BITS) - 1;
     private static final long WATCHED = Long.MIN_VALUE;
     private static final long ASKED = WATCHED >>> 1;
-    private static final long KEEPERS = (1L << Long.SIZE - 2 - NUMBER_BITS) - 1;
+    static final long KEEPERS = (1L << Long.SIZE - 2 - NUMBER_BITS) - 1;
 
-    private static final AtomicLong LAST = new AtomicLong();
+    static final AtomicLong LAST = new AtomicLong();
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
 
@@ -62,14 +62,22 @@ public abstract class Keeper {
     private static final class Reference extends WeakReference<Keeper> {
         private final long id;
 
-        Reference(Keeper keeper) {
+        Reference(Keeper keeper, long id) {
             super(keeper, COLLECTED);
-            id = keeper.id;
+            this.id = id;
         }
     }
 
-    /** What tells it from all others of the process; 0 if there were too many before it, so that it marks nothing. */
+    /** Unique among the keepers in use. Each load of an object takes one, so they wrap around. */
     private final long id;
+
+    /**
+     * Scrambles the numbers in marks, differently after each wraparound. The mark of an earlier keeper with this id then
+     * decodes to a number far beyond {@link #highest}, and is ignored.
+     */
+    private final long salt;
+
+    private long highest;
 
     /** Another one that is not in use any more, and whose objects are this one's; 0 if none was met. */
     private long gone;
@@ -77,26 +85,28 @@ public abstract class Keeper {
     /** Creates one that knows no object. */
     protected Keeper() {
         for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
-            ALL.remove(((Reference) each).id);
+            ALL.remove(((Reference) each).id, each);
         }
-        long next = LAST.incrementAndGet();
-        id = next > KEEPERS ? 0 : next;
-        if (id != 0) {
-            ALL.put(id, new Reference(this));
-        }
+        long next;
+        do {
+            next = LAST.incrementAndGet();
+        } while ((next & KEEPERS) == 0 || ALL.putIfAbsent(next & KEEPERS, new Reference(this, next & KEEPERS)) != null);
+        id = next & KEEPERS;
+        salt = Long.reverse(next / (KEEPERS + 1)) >>> (Long.SIZE - NUMBER_BITS);
     }
 
     // ---- what the owner of the state does
 
     /** Whether an object bears a mark of this keeper. */
     public final boolean keeps(Marked object) {
-        return id != 0 && keeper(object.reknit$mark()) == id;
+        return keeper(object.reknit$mark()) == id;
     }
 
     /** The number that this keeper gave to an object; 0 if it gave none. */
     public final long number(Marked object) {
         long mark = object.reknit$mark();
-        return id != 0 && keeper(mark) == id ? mark & NUMBERS : 0;
+        long number = (mark & NUMBERS) ^ salt;
+        return keeper(mark) == id && number != salt && number <= highest ? number : 0;
     }
 
     /**
@@ -105,10 +115,13 @@ public abstract class Keeper {
      * @return false if another keeper has given it a number and is still in use, or the number is too large: the object is not marked then
      */
     public final boolean keep(Marked object, long number) {
-        if (id == 0 || number > NUMBERS) {
+        if (number > NUMBERS || (number != 0 && number == salt)) {
             return false;
         }
-        long kept = unnumbered() | number;
+        if (number > highest) {
+            highest = number;
+        }
+        long kept = unnumbered() | (number == 0 ? 0 : number ^ salt);
         if ((object.reknit$mark() | WATCHED | ASKED) == kept) {
             object.reknit$mark(kept);
             return true;
@@ -116,7 +129,7 @@ public abstract class Keeper {
         synchronized (lock(object)) {
             long mark = object.reknit$mark();
             long other = keeper(mark);
-            if (other != 0 && other != id && other != gone && (mark & NUMBERS) != 0) {
+            if (other != 0 && other != id && (other != gone || LAST.get() > KEEPERS) && (mark & NUMBERS) != 0) {
                 if (find(other) != null) {
                     return false;
                 }
@@ -129,7 +142,7 @@ public abstract class Keeper {
 
     /** The mark of an object that is watched, and has no number yet. */
     final long unnumbered() {
-        return id == 0 ? 0 : WATCHED | ASKED | id << NUMBER_BITS;
+        return WATCHED | ASKED | id << NUMBER_BITS;
     }
 
     /**
@@ -139,7 +152,7 @@ public abstract class Keeper {
      */
     public final boolean share(Marked object) {
         long other = keeper(object.reknit$mark());
-        if (id == 0 || other == id || find(other) == null) {
+        if (other == id || find(other) == null) {
             return false;
         }
         Sharers.CACHE.get(object, any -> ConcurrentHashMap.newKeySet()).add(id);
@@ -157,7 +170,7 @@ public abstract class Keeper {
 
     /** Is not in use any more: other keepers may have its objects. */
     public final void retire() {
-        ALL.remove(id);
+        ALL.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
     }
 
     // ---- what is told

@@ -76,6 +76,25 @@ class KeeperTest {
     }
 
     @Test
+    void idsThatWrapAround_skipLiveKeepersAndIgnoreOldMarks() {
+        Listening retired = new Listening();
+        retired.keep(thing, 7);
+        retired.retire();
+        Keeper.LAST.addAndGet(Keeper.KEEPERS - 1);
+
+        Listening successor = new Listening();
+        Thing own = new Thing();
+        successor.keep(own, 7);
+        own.write();
+
+        assertThat(successor.keeps(thing)).as("has the same id").isTrue();
+        assertThat(successor.number(thing)).isZero();
+        assertThat(successor.number(own)).isEqualTo(7);
+        assertThat(successor.written).containsExactly(own);
+        assertThat(keeper.written).isEmpty();
+    }
+
+    @Test
     void objectOfAnotherKeeper_staysItsOwn_untilThatRetires() {
         Listening other = new Listening();
         keeper.keep(thing, 1);
