@@ -52,11 +52,14 @@ public final class FolderStoreProvider implements StoreProvider {
 
     /** What else is in the folder of a member of a cluster is of the time before that. */
     private static void refuseMembers(StoreSettings settings) {
-        String log = ReplicatedStore.id(settings.name()).toString();
+
         File[] members = folder(settings)
                 .toFile()
-                .listFiles((parent, name) ->
-                        name.startsWith(ReplicatedStore.FOLDER) && new File(new File(parent, name), log).exists());
+                .listFiles((parent, name) -> name.startsWith(ReplicatedStore.FOLDER)
+                        && new File(
+                                        new File(parent, name),
+                                        ReplicatedStore.id(settings.name()).toString())
+                                .exists());
         if (members != null && members.length > 0) {
             throw settings.refused(
                     FOLDER,

@@ -93,7 +93,7 @@ public final class Triggers {
 
     /** How long it is from a change to a checkpoint, in nanoseconds. */
     long intervalNanos() {
-        if (!durable.isAutomatic()) {
+        if (!durable.type().isAutomatic()) {
             return durable.type().intervalNanos();
         }
         double best =

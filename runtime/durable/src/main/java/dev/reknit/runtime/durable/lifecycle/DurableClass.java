@@ -276,6 +276,11 @@ public record DurableClass(
         return types;
     }
 
+    /** Returns whether the interval between checkpoints is computed. */
+    public boolean isAutomatic() {
+        return intervalNanos == Checkpointed.AUTO;
+    }
+
     /** A key as the store has it. */
     public String text(Object value) {
         return checked(value instanceof Enum<?> constant ? constant.name() : value.toString());

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable.lifecycle;
 
-import dev.reknit.Checkpointed;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Delivery;
 import dev.reknit.runtime.durable.Identity;
@@ -763,10 +762,6 @@ public final class DurableObject implements JournalOwner {
     /** The object; null if nobody else refers to it any more. */
     public @Nullable Object object() {
         return object.get();
-    }
-
-    public boolean isAutomatic() {
-        return type.intervalNanos() == Checkpointed.AUTO;
     }
 
     public UnsavedState unsaved() {
