@@ -2,51 +2,64 @@ package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.durable.lifecycle.Durables;
 import dev.reknit.runtime.event.CheckpointEvent;
-import dev.reknit.runtime.store.FolderStoreSettings;
-import dev.reknit.runtime.store.OneByOne;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store with a checkpoint file for each key, as earlier versions wrote it, moves into a pack. */
-@Timeout(value = 45, unit = TimeUnit.MINUTES)
 class PackMigrationTest {
-    private static final int OBJECTS = 1_001;
-    private static final int STEP = Boolean.getBoolean("reknit.slow") ? 1 : 997;
+    private static final int FEW = 12;
+    private static final int MANY = 1_001;
 
     @Test
-    void crashDuringMigration_losesNothing() {
-        Map<String, byte[]> before = filePerKey();
-        assertThat(before).hasSizeGreaterThan(OBJECTS);
+    void storeWithManyFiles_migratesWhenItIsOpened() {
+        SimulatedDisk disk = filePerKey(MANY);
+        assertThat(disk.files()).hasSizeGreaterThan(MANY);
+        try (World world = new World(disk)) {
+            assertThat(Checkpoints.keys(Tab.class)).hasSize(MANY);
+        }
+        assertThat(disk.files()).hasSizeLessThan(10);
+        check(disk, MANY, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void crashAtEachOperation_losesNothing(int seed) {
+        Map<String, byte[]> before = filePerKey(FEW).files();
         boolean isStruck = true;
-        for (int operation = 1; isStruck; operation += STEP) {
+        for (int operation = 1; isStruck; operation++) {
             SimulatedDisk disk = new SimulatedDisk();
             before.forEach(disk::put);
-            World world = open(disk);
+            World world = new World(disk);
             disk.crashAt(disk.operations() + operation);
             try {
-                assertThat(Checkpoints.keys(Tab.class)).hasSize(OBJECTS);
-                CompactionScenario.compact();
+                assertThat(Checkpoints.keys(Tab.class)).hasSize(FEW);
+                DurableStore store = Durables.of(world.environment()).known(Stores.DEFAULT);
+                Checkpoints.join(store.submit(() -> store.compactor().compact(FEW - 1)));
             } catch (StoreException crashed) {
                 assertThat(disk.isStruck()).isTrue();
             }
             isStruck = disk.isStruck();
-            world.crash(disk, operation);
+            if (!isStruck) {
+                assertThat(disk.files().keySet()).hasSizeLessThan(FEW / 2);
+            }
+            world.crash(disk, seed);
             world.bury();
-            assertThat(disk.files()).hasSizeLessThan(isStruck ? 2 * OBJECTS : 10);
-            check(disk, operation);
+
+            check(disk, FEW, operation);
         }
     }
 
-    private static void check(SimulatedDisk disk, int operation) {
-        try (World world = open(disk)) {
-            for (int i = 0; i < OBJECTS; i++) {
+    private static void check(SimulatedDisk disk, int objects, int operation) {
+        try (World world = new World(disk)) {
+            for (int i = 0; i < objects; i++) {
                 assertThat(Tab.of(i).count())
                         .as("after a crash in operation %d", operation)
                         .isEqualTo(1 + i % 2);
@@ -55,12 +68,12 @@ class PackMigrationTest {
         }
     }
 
-    private static Map<String, byte[]> filePerKey() {
+    private static SimulatedDisk filePerKey(int objects) {
         SimulatedDisk disk = new SimulatedDisk();
-        try (World world = open(disk)) {
+        try (World world = new World(disk)) {
             assertThat(Checkpoints.keys(Tab.class)).isEmpty();
             Durables.of(world.environment()).known(Stores.DEFAULT).compactor().stop();
-            for (int i = 0; i < OBJECTS; i++) {
+            for (int i = 0; i < objects; i++) {
                 Tab tab = new Tab(i);
                 tab.add();
                 Checkpoints.checkpoint(tab);
@@ -70,11 +83,6 @@ class PackMigrationTest {
                 Checkpoints.release(tab);
             }
         }
-        return disk.files();
-    }
-
-    private static World open(SimulatedDisk disk) {
-        return new World(
-                OneByOne.open(disk.open(), FolderStoreSettings.DEFAULTS.withLog(World.LOG.withSegmentBytes(64 << 10))));
+        return disk;
     }
 }

@@ -62,8 +62,8 @@ final class Compaction {
     }
 
     /** Returns the new packs, which are durable. */
-    Packs write() {
-        findChanged();
+    Packs write(int maxFileOwners) {
+        findChanged(maxFileOwners);
         int merged = packsToMerge();
         List<Pack> bases = before.all().subList(merged, before.all().size());
         Snapshot written = store.store().writeSnapshot(position, output -> {
@@ -80,7 +80,7 @@ final class Compaction {
         return cleanup;
     }
 
-    private void findChanged() {
+    private void findChanged(int maxFileOwners) {
         for (LoggedObject each : index.log().all()) {
             LogIndex.Named named = each.named();
             if (named != null) {
@@ -99,7 +99,7 @@ final class Compaction {
                 findRenamed(identity, entry);
             }
         });
-        if (index.files().objects() > MAX_FILE_OWNERS) {
+        if (index.files().objects() > maxFileOwners) {
             index.files().owners().stream().filter(this::mayAbsorb).forEach(toAbsorb::add);
             changed.addAll(toAbsorb);
         }

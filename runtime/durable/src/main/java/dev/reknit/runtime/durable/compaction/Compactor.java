@@ -148,6 +148,11 @@ public final class Compactor {
 
     /** Compacts the log, unless a running call prevents that. For the thread that writes checkpoints. */
     public void compact() {
+        compact(Compaction.MAX_FILE_OWNERS);
+    }
+
+    /** The same; if more than so many objects have checkpoint files, those of small passive ones move into the pack. */
+    public void compact(int maxFileOwners) {
         DirectAccess direct = access;
         if (direct == null || store.isClosed() || store.store().failure() != null) {
             return;
@@ -158,7 +163,7 @@ public final class Compactor {
             long position = CompactionPoint.choose(store);
             if (position > store.contents().leases().current().position()) {
                 Compaction compaction = new Compaction(store, direct, position);
-                Packs written = compaction.write();
+                Packs written = compaction.write(maxFileOwners);
                 cleanup.addAll(compaction.cleanup());
                 install(written);
             }
