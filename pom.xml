@@ -29,6 +29,7 @@
         <module>testkit</module>
         <module>weaver</module>
         <module>agent</module>
+        <module>console</module>
         <module>cli</module>
         <module>maven-plugin</module>
         <module>extensions</module>

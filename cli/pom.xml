@@ -18,6 +18,11 @@
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
+            <artifactId>reknit-console</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
             <artifactId>reknit-durable</artifactId>
         </dependency>
         <dependency>

@@ -20,6 +20,7 @@
         <module>by-attach</module>
         <module>by-ajc</module>
         <module>by-aspectj-agent</module>
+        <module>console</module>
         <module>languages</module>
         <module>manual</module>
         <module>programs</module>

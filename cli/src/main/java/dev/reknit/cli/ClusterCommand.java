@@ -118,7 +118,7 @@ final class ClusterCommand implements Callable<Integer> {
         return chosen;
     }
 
-    private static boolean isWell(MemberStatus member) {
+    static boolean isWell(MemberStatus member) {
         return switch (member.role()) {
             case LEADER, FOLLOWER -> member.problem().isEmpty();
             case LISTENER -> true;

@@ -6,6 +6,8 @@ import dev.reknit.runtime.durable.StoreMXBean;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.reliability.Lifetimes;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.RuntimeMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -173,6 +175,11 @@ final class LiveProcess implements AutoCloseable {
         } catch (JMException | RuntimeException missing) {
             return "";
         }
+    }
+
+    Map<String, String> systemProperties() throws IOException {
+        return ManagementFactory.getPlatformMXBean(connector.getMBeanServerConnection(), RuntimeMXBean.class)
+                .getSystemProperties();
     }
 
     /** The stores of the program by name. */

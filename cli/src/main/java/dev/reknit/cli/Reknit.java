@@ -43,6 +43,7 @@ import picocli.CommandLine.ScopeType;
             StrandedCommand.class,
             QuorumCommand.class,
             ExportCommand.class,
+            ConsoleCommand.class,
             StatusCommand.class,
             ReliabilityCommand.class,
             TopCommand.class,

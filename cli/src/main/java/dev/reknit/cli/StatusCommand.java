@@ -75,7 +75,7 @@ final class StatusCommand implements Callable<Integer> {
                 for (Map.Entry<String, List<String>> each : POLICIES.entrySet()) {
                     print(process, each.getKey(), each.getValue(), out);
                 }
-                if (!countsSuccesses(process)) {
+                if (!countsSuccesses(process) && !process.beans("Method").isEmpty()) {
                     out.println("Calls that succeed at once are not counted, since no metrics reader is active.");
                 }
                 stores.forEach((name, store) -> print(name, store, out));

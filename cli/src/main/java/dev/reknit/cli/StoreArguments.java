@@ -40,7 +40,10 @@ class StoreArguments extends KeyArguments {
     final StoreView view(StorePlace store) {
         Folder folder = store.look();
         warnOfCluster(store);
-        KeyProvider given = keys();
+        return view(folder, keys());
+    }
+
+    static StoreView view(Folder folder, @Nullable KeyProvider given) {
         KeyProvider keys = given == null ? new GivenKeys(null) : given;
         StoreView view = StoreView.of(folder, keys);
         for (int i = 1; i < LOOKS && isDamaged(view); i++) {
@@ -59,7 +62,7 @@ class StoreArguments extends KeyArguments {
         }
     }
 
-    private static boolean isDamaged(StoreView view) {
+    static boolean isDamaged(StoreView view) {
         return view.flaw() != null && view.flaw().kind() == Flaw.Kind.DAMAGED;
     }
 

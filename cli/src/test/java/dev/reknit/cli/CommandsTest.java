@@ -303,7 +303,7 @@ class CommandsTest {
                                 "reknit: There is no command frobnicate. There are: list, show, log, diff, holders, in-doubt, doubts,"
                                         + " verify, repair, copy, backup, backups, files, restore, forget, init, rekey, standby,"
                                         + " takeover, generations, stranded, quorum, export,"
-                                        + " status, reliability, top, events, breaker, cluster, recover, checkpoint, generate-completion.\nMore: reknit --help\n"));
+                                        + " console, status, reliability, top, events, breaker, cluster, recover, checkpoint, generate-completion.\nMore: reknit --help\n"));
         assertThat(Shelf.run().err()).contains("Usage: reknit");
         assertThat(Shelf.run("list").err())
                 .startsWith("reknit: Missing required parameter: 'FOLDER'\nUsage: reknit list");

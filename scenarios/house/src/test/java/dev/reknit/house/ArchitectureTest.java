@@ -34,6 +34,7 @@ class ArchitectureTest {
             "gradle-plugin",
             "extensions/kotlin",
             "cli",
+            "console",
             "extensions/aspectj",
             "extensions/cluster",
             "extensions/jdbc",
@@ -178,10 +179,27 @@ class ArchitectureTest {
                         "dev.reknit",
                         "dev.reknit.runtime..",
                         "dev.reknit.cli..",
+                        "dev.reknit.console..",
                         "com.sun.tools.attach..",
                         "javax.crypto..",
                         "javax.management..",
                         "picocli.."))
+                .check(HOUSE);
+    }
+
+    @Test
+    void consoleServer_readsNoStoreAndNoProcess() {
+        classes()
+                .that()
+                .resideInAPackage("dev.reknit.console..")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(with(
+                        JDK_AND_NULLNESS,
+                        "dev.reknit.console",
+                        runtime("view"),
+                        runtime("internal"),
+                        "com.sun.net.httpserver"))
                 .check(HOUSE);
     }
 

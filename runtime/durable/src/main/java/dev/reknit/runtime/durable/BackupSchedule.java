@@ -70,6 +70,7 @@ public final class BackupSchedule {
     private final long bytesPerSecond;
     private final BackupMeters meters;
     private volatile Instant newest;
+    private volatile String lastFailure = "";
 
     /** Where the log ended when the store was opened, until the backups have been looked at; then -1. */
     private volatile long openedAt;
@@ -223,9 +224,12 @@ public final class BackupSchedule {
                 try (BackupRepository backups =
                         target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, known.id())) {
                     backups.labelSources(copies ? "replica" : ""); // Each copy has a new id.
-                    return backUp(backups, store, known, options, period);
+                    Backup backup = backUp(backups, store, known, options, period);
+                    lastFailure = "";
+                    return backup;
                 }
             } catch (RuntimeException failure) {
+                lastFailure = Objects.toString(failure.getMessage(), failure.toString());
                 meters.failed();
                 throw failure;
             }
@@ -327,6 +331,15 @@ public final class BackupSchedule {
                 return reader.apply(backups);
             }
         }
+    }
+
+    public BackupTarget target() {
+        return target;
+    }
+
+    /** Returns why the last backup failed; empty if it did not. */
+    public String lastFailure() {
+        return lastFailure;
     }
 
     public @Nullable KeyProvider keys() {

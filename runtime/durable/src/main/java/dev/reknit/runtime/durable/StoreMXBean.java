@@ -21,6 +21,16 @@ public interface StoreMXBean {
         return null;
     }
 
+    @Description("The backup repository, without credentials; empty if none is configured")
+    default String getBackupTarget() {
+        return "";
+    }
+
+    @Description("Why the last backup failed; empty if it did not")
+    default String getBackupFailure() {
+        return "";
+    }
+
     @Description("Live durable objects")
     String[] getObjects();
 

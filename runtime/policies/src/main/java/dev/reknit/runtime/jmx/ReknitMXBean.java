@@ -1,6 +1,7 @@
 package dev.reknit.runtime.jmx;
 
 import dev.reknit.runtime.Description;
+import dev.reknit.runtime.view.ProgramView;
 import java.util.Map;
 
 /** The JMX interface for process-wide state. */
@@ -15,6 +16,16 @@ public interface ReknitMXBean {
     @Description("A JSON snapshot of methods with their policy settings and the source of each, breakers,"
             + " bulkheads, rate limits, pools and stores")
     String getProgram();
+
+    @Description("Returns the snapshot of Program as open data, without the names of durable objects")
+    default ProgramView view() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Description("Returns the values of the meters whose names start with one of the prefixes, by name and tags")
+    default Map<String, Long> meterValues(String[] prefixes) {
+        throw new UnsupportedOperationException();
+    }
 
     /**
      * How often methods, pools and their instances failed, by their names: failures, nanoseconds up, repairs, nanoseconds down,

@@ -1,12 +1,16 @@
 package dev.reknit.runtime.jmx;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.metrics.Meter;
 import dev.reknit.runtime.reliability.Lifetimes;
+import dev.reknit.runtime.view.ProgramView;
+import dev.reknit.runtime.view.StoreView;
 import java.lang.module.ModuleDescriptor;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** An environment as a bean shows it. */
 record ReknitView(Environment environment) implements ReknitMXBean {
@@ -29,6 +33,43 @@ record ReknitView(Environment environment) implements ReknitMXBean {
     @Override
     public String getProgram() {
         return environment.view().toJson();
+    }
+
+    @Override
+    public ProgramView view() {
+        ProgramView all = environment.view();
+        return new ProgramView(
+                all.methods(),
+                all.breakers(),
+                all.bulkheads(),
+                all.rateLimits(),
+                all.pools(),
+                all.atomics(),
+                all.stores().stream().map(ReknitView::withoutObjects).toList());
+    }
+
+    private static StoreView withoutObjects(StoreView store) {
+        return new StoreView(
+                store.name(),
+                store.where(),
+                store.ended(),
+                List.of(),
+                store.unsaved(),
+                store.checkpoints(),
+                store.failedCheckpoints(),
+                store.longestPauseNanos(),
+                store.safePosition());
+    }
+
+    @Override
+    public Map<String, Long> meterValues(String[] prefixes) {
+        Map<String, Long> values = new LinkedHashMap<>();
+        for (Meter each : environment.metrics().meters()) {
+            if (Stream.of(prefixes).anyMatch(each.type().name()::startsWith)) {
+                values.put(each.toString(), each.value());
+            }
+        }
+        return values;
     }
 
     @Override

@@ -49,7 +49,8 @@ public final class Json {
         }
     }
 
-    private static Map<String, @Nullable Object> components(Record record) {
+    /** Returns the components of a public record by name, in their order. */
+    public static Map<String, @Nullable Object> components(Record record) {
         Map<String, @Nullable Object> values = new LinkedHashMap<>();
         for (RecordComponent each : record.getClass().getRecordComponents()) {
             try {

@@ -101,6 +101,7 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
                 held::size,
                 () -> sum(StoreBean::getUnsaved));
         environment.states().replaceNamed(name, SharedObjects.class, this);
+        environment.shown(SharedObjects.class);
     }
 
     public static Member member(Identity identity) {

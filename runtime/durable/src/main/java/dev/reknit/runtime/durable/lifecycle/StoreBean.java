@@ -36,6 +36,7 @@ public final class StoreBean implements StoreMXBean {
         }
         try {
             new StoreBean(store).registerWith(ManagementFactory.getPlatformMBeanServer());
+            store.environment().shown(StoreBean.class); // Events and meters need the runtime's bean.
         } catch (JMException | RuntimeException failure) {
             ErrorStream.print(RuntimeCode.MBEAN_REGISTRATION_FAILED.with(store, failure));
         } catch (LinkageError withoutManagement) {
@@ -169,6 +170,18 @@ public final class StoreBean implements StoreMXBean {
     @Override
     public int checkpointAll() {
         return Checkpoints.checkpointAll(store.durables());
+    }
+
+    @Override
+    public String getBackupTarget() {
+        BackupSchedule backups = store.backups();
+        return backups == null ? "" : backups.target().absolute();
+    }
+
+    @Override
+    public String getBackupFailure() {
+        BackupSchedule backups = store.backups();
+        return backups == null ? "" : backups.lastFailure();
     }
 
     @Override

@@ -1,0 +1,62 @@
+package dev.reknit.console;
+
+import dev.reknit.runtime.internal.Redaction;
+import dev.reknit.runtime.view.Json;
+import java.net.URL;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes secrets by their names, so that they do not appear on a shared screen.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class Secrets {
+    /** Replaces a secret. */
+    public static final String MASK = "***";
+
+    private static final int MAX_LENGTH = 2_000;
+    private static final String NAMES = "(?:password|passwd|passphrase|pwd|secret|token|credential|authorization|cookie"
+            + "|(?:api|access|private|signing|encryption)[-_. ]?key)";
+    private static final Pattern NAME = Pattern.compile("(?i)" + NAMES);
+    private static final Pattern URL = Pattern.compile("(?i)(?:://|jdbc:)\\S+");
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?i)(" + NAMES
+            + "\\w{0,20}[\"']? ?[=:] ?(?:Basic |Bearer )?|\\bBearer )"
+            + "(?:\".*?(?:(?<!\\\\)\"|$)|'[^']*'?|\\*{3}(?=[@&;])|\\S+)");
+
+    private Secrets() {}
+
+    /** Returns whether a field, parameter or map entry of this name holds a secret. */
+    public static boolean isSecret(String name) {
+        return NAME.matcher(name).find();
+    }
+
+    /** Masks the credentials of URLs, bearer tokens and {@code password=…} in a text, and truncates a long one. */
+    public static String mask(String text) {
+        // The margin lets a URL that crosses the limit be recognized.
+        String start = text.substring(0, Math.min(text.length(), 2 * MAX_LENGTH));
+        String masked = URL.matcher(start).replaceAll(url -> Matcher.quoteReplacement(Redaction.of(url.group())));
+        masked = ASSIGNMENT.matcher(masked).replaceAll("$1" + MASK);
+        return text.length() <= MAX_LENGTH
+                ? masked
+                : masked.substring(0, Math.min(masked.length(), MAX_LENGTH)) + "… (" + text.length() + " characters)";
+    }
+
+    /** Returns a copy of a view with all its strings masked. Records become maps. */
+    public static @Nullable Object maskAll(@Nullable Object view) {
+        if (view instanceof Record record) {
+            return maskAll(Json.components(record));
+        } else if (view instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> copy = new LinkedHashMap<>();
+            map.forEach((key, value) -> copy.put(mask(String.valueOf(key)), maskAll(value)));
+            return copy;
+        } else if (view instanceof Collection<?> elements) {
+            return elements.stream().map(Secrets::maskAll).toList();
+        }
+        return view instanceof String text ? mask(text) : view;
+    }
+}

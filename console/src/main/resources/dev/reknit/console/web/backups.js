@@ -1,0 +1,52 @@
+// Backup schedules, repositories and log shipping.
+import {useLive} from './api.js';
+import {tags} from './dom.js';
+import {bytes, dateTime, duration, number, shell} from './format.js';
+import {alert, badge, card, command, loaded, muted, note, table} from './widgets.js';
+
+const {b, code, div} = tags;
+
+export function Backups() {
+  return loaded(useLive('backups'), data => [
+    data.schedules.length > 0 && schedules(data.schedules),
+    Object.keys(data.lagNanos).length > 0 && card('Log shipping', null, table(Object.keys(data.lagNanos), {
+      'Store': store => store,
+      '>Lag of the standby site': store => duration(data.lagNanos[store] / 1e9),
+      '>Records behind': store => number(data.behind[store]),
+    })),
+    data.repositories.length
+      ? data.repositories.map(each => repository(each, data.oldSeconds))
+      : card('Repository', null, note('To list a repository, start the console with ', code('--backups TARGET'), '.')),
+  ]);
+}
+
+const schedules = rows => card('Backups by this process', null, table(rows, {
+  'Store': each => each.store,
+  'Repository': each => each.target,
+  'Last success': each => each.written ? `${duration(each.ageSeconds)} ago` : 'none since it started',
+  '>Written': each => number(each.written),
+  '>Failed': each => number(each.failed),
+  'State': each => each.failure
+    ? [badge('error', 'failing'), ' ', each.failure]
+    : each.written > 0 && badge('good', 'working'),
+}));
+
+function repository({target, failure, backups, count, ageSeconds, unreadable}, oldSeconds) {
+  const age = ([source, seconds]) => div({class: 'figure'},
+    muted(`Last good backup of ${source}`),
+    b(seconds == null ? 'none' : `${duration(seconds)} ago`, ' ', seconds > oldSeconds && badge('warning', 'old')));
+  return card(`Repository ${target}`, command(shell('reknit', 'verify', target)),
+    loaded({data: !failure && backups, error: failure}, () => [
+      div({class: 'tools'}, Object.entries(ageSeconds).map(age)),
+      Object.entries(unreadable).map(([backup, reason]) => alert(`Backup ${backup} is unreadable: ${reason}`)),
+      table(backups, {
+        'Backup': each => `${each.number} ${each.name}`,
+        'Ended': each => dateTime(each.ended),
+        'Source': each => each.source,
+        'State': each => each.missed.length ? badge('warning', 'incomplete') : badge('good', 'complete'),
+        '>Size': each => bytes(each.bytes),
+        '>Command': each => command(shell('reknit', 'restore', target, '--backup', each.number, '--to', 'restored')),
+      }, 'It has no backups.'),
+      count > backups.length && note('Older backups: ', command(shell('reknit', 'backups', target))),
+    ]));
+}

@@ -1,0 +1,66 @@
+package dev.reknit.scenarios.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An application or a console in a process of its own. */
+record Jvm(Process process, Path log) implements AutoCloseable {
+    static Jvm start(Path folder, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx512m",
+                "-Djava.rmi.server.hostname=127.0.0.1",
+                "-cp",
+                System.getProperty("java.class.path")));
+        command.addAll(List.of(arguments));
+        Path log = Files.createTempFile(folder, "stderr", ".log");
+        return new Jvm(
+                new ProcessBuilder(command)
+                        .directory(folder.toFile())
+                        .redirectError(log.toFile())
+                        .start(),
+                log);
+    }
+
+    /** Starts a console, whose first line is its address. */
+    static Jvm console(Path folder, Object... arguments) throws IOException {
+        return start(
+                folder,
+                Stream.concat(Stream.of("dev.reknit.cli.Reknit", "console"), Stream.of(arguments))
+                        .map(Object::toString)
+                        .toArray(String[]::new));
+    }
+
+    String readLine() throws IOException {
+        String line = process.inputReader().readLine();
+        if (line == null) {
+            throw new AssertionError("The process has ended: " + Files.readString(log));
+        }
+        return line;
+    }
+
+    String ask(String line) throws IOException {
+        process.outputWriter().append(line).append('\n').flush();
+        return readLine();
+    }
+
+    void signal(String name) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
