@@ -161,6 +161,37 @@ public final class Journal {
     }
 
     /**
+     * The same, with the records of the log alone.
+     *
+     * @deprecated misses the records in packs; pass a {@link RecordSource}
+     */
+    @Deprecated
+    public ReplayResult resume(
+            Object self,
+            long number,
+            long after,
+            long hash,
+            StateTypes types,
+            LongFunction<@Nullable Object> objects,
+            ReplayListener listener) {
+        LoggedObject there = index.find(number);
+        RecordSource inLog = new RecordSource() {
+            @Override
+            public @Nullable LoggedObject logged() {
+                return there;
+            }
+
+            @Override
+            public void read(long position, RecordReader reader) {
+                if (there != null && there.last() > position) {
+                    index.read(store(), there, there.firstAfter(position), reader);
+                }
+            }
+        };
+        return resume(self, inLog, number, after, hash, types, objects, listener);
+    }
+
+    /**
      * Runs calls of the object's past again, on the state that they met. The journal stays as it is, so a whole checkpoint has to follow.
      *
      * @param records gives the declarations, calls and marks that follow that state, each time it is asked

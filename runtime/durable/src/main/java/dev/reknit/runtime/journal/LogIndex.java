@@ -217,6 +217,18 @@ public final class LogIndex implements RecordReader {
         had.forEach(objects::remove);
     }
 
+    /**
+     * Forgets the records of an object in the log.
+     *
+     * @deprecated leaves its entry in a pack visible; pass the position of the tombstone
+     */
+    @Deprecated
+    public synchronized void forget(String name, @Nullable String key) {
+        long number = numberOf(name, key);
+        remove(new Named(name, key), number);
+        objects.remove(number);
+    }
+
     /** Returns the tombstones that no pack has yet, with their positions. An erasure removes its own. */
     public Map<Named, Long> removed() {
         return removed;

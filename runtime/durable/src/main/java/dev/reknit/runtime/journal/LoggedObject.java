@@ -152,6 +152,16 @@ public final class LoggedObject {
         return last;
     }
 
+    /**
+     * Returns whether it has no record after a checkpoint.
+     *
+     * @deprecated {@link #firstAfter} skips the records of other objects by itself
+     */
+    @Deprecated
+    public boolean skipIfIdleSince(long checkpoint, long end) {
+        return last <= checkpoint;
+    }
+
     /** Returns the position of its last record in the log up to one; 0 if there is none. */
     public synchronized long lastUpTo(long position) {
         return positions.floor(position);
