@@ -9,8 +9,16 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.ReknitTest;
+import java.io.BufferedReader;
+import java.io.PipedReader;
+import java.io.PipedWriter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.CookieManager;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.LongBinaryOperator;
@@ -62,7 +70,7 @@ class CommandLineTest {
     }
 
     @Test
-    void sharedStore_isShownAsOne(Environment environment) {
+    void sharedStore_isShownAsOne(Environment environment) throws Exception {
         Stores.of(environment).close();
         environment.configuration().set("reknit.store.default.shared", "on");
         environment.configuration().set("reknit.store.default.name", "carts");
@@ -72,6 +80,42 @@ class CommandLineTest {
         assertThat(run(0, "show", url + "#carts", "Account", "owner 2")).contains("balance = 7");
         assertThat(run(3, "show", url + "#carts")).contains("Which object? There are: ", "Account \"owner 1\"");
         assertThat(run(0, "verify", url + "#carts")).contains("Nothing is wrong.");
+        assertConsoleShowsAccounts(url + "#carts");
+    }
+
+    @Test
+    void storeInUse_isBrowsedInTheConsole() throws Exception {
+        assertConsoleShowsAccounts(url);
+    }
+
+    private static void assertConsoleShowsAccounts(String store) throws Exception {
+        PipedReader printed = new PipedReader();
+        PrintWriter out = new PrintWriter(new PipedWriter(printed));
+        Thread console = new Thread(() -> {
+            try (out) {
+                Reknit.run(out, new PrintWriter(System.err, true), "console", store);
+            }
+        });
+        console.start();
+        try {
+            HttpClient client = HttpClient.newBuilder()
+                    .cookieHandler(new CookieManager())
+                    .followRedirects(HttpClient.Redirect.NORMAL)
+                    .build();
+            URI root = get(client, URI.create(new BufferedReader(printed).readLine()))
+                    .uri();
+            assertThat(get(client, root.resolve("api/objects")).body()).contains("owner 1", "owner 2");
+            assertThat(get(client, root.resolve("api/state?name=dev.reknit.jdbc.woven.Account&key=owner+2"))
+                            .body())
+                    .contains("\"balance\",\"value\":\"7\"");
+        } finally {
+            console.interrupt();
+            console.join();
+        }
+    }
+
+    private static HttpResponse<String> get(HttpClient client, URI address) throws Exception {
+        return client.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     @Test
