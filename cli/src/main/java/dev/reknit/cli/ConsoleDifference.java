@@ -66,7 +66,11 @@ final class ConsoleDifference {
         }
         StateNode before = from == null ? null : earlier.resolved(from);
         StateNode after = to == null ? null : later.resolved(to);
+        if (isBlob(before) && isBlob(after) && elements(before).equals(elements(after))) {
+            return;
+        }
         if (before == null
+                || isBlob(before)
                 || after == null
                 || before instanceof StateNode.Value
                 || !State.type(before).equals(State.type(after))) {
@@ -79,6 +83,15 @@ final class ConsoleDifference {
         } else if (State.number(before) == 0 || visited.add(List.of(State.number(before), State.number(after)))) {
             compareParts(place, before, after);
         }
+    }
+
+    /** Binary contents count as one value; their bytes would crowd out all other changes. */
+    private static boolean isBlob(@Nullable StateNode node) {
+        return node instanceof StateNode.Elements array && array.type().equals("byte[]");
+    }
+
+    private static List<StateNode> elements(@Nullable StateNode node) {
+        return node instanceof StateNode.Elements array ? array.elements() : List.of();
     }
 
     private void compareParts(Place place, StateNode before, StateNode after) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -95,6 +96,17 @@ class ConsoleTest {
         assertThat(ConsoleDifference.of(
                         list(), list(IntStream.range(0, 999).boxed().toArray())))
                 .containsEntry("truncated", true);
+    }
+
+    private static State blob(long number, int fill) {
+        return list(new StateNode.Elements(
+                number, "byte[]", Map.of(), Collections.nCopies(500, new StateNode.Value("byte", fill))));
+    }
+
+    @Test
+    void binaryContents_areOneChange() {
+        assertThat(changes(blob(2, 0), blob(3, 1))).containsOnlyOnce("path=").contains("after=byte[500] {1, ");
+        assertThat(changes(blob(2, 0), blob(3, 0))).isEqualTo("[]");
     }
 
     private static GuardedView method(String name, long retries) {
