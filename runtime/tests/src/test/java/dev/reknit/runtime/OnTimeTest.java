@@ -171,11 +171,17 @@ class OnTimeTest {
     void callbacksOfTimedOutStagesBlock_allAreOnTime() throws Exception {
         int many = CORES * 4;
         CountDownLatch blocked = new CountDownLatch(many);
-        for (int i = 0; i < many; i++) {
+        Thread test = Thread.currentThread();
+        AtomicInteger left = new AtomicInteger(many);
+        while (left.getAndDecrement() > 0) {
             CompletionStage<String> never = Guard.of("never", limit(10)).stage(CompletableFuture::new);
             var unused = never.whenComplete((value, failure) -> {
-                blocked.countDown();
-                block();
+                if (Thread.currentThread() == test) {
+                    left.incrementAndGet(); // It timed out before the callback was attached.
+                } else {
+                    blocked.countDown();
+                    block();
+                }
             });
         }
         blocked.await();
