@@ -75,10 +75,7 @@ final class ConsoleDifference {
                 || before instanceof StateNode.Value
                 || !State.type(before).equals(State.type(after))) {
             if (!Objects.equals(before, after)) {
-                changes.add(new ConsoleJson()
-                        .verbatim("path", place.path())
-                        .verbatim("before", text(place, earlier, before))
-                        .verbatim("after", text(place, later, after)));
+                report(place, before, after);
             }
         } else if (State.number(before) == 0 || visited.add(List.of(State.number(before), State.number(after)))) {
             compareParts(place, before, after);
@@ -94,16 +91,23 @@ final class ConsoleDifference {
         return node instanceof StateNode.Elements array ? array.elements() : List.of();
     }
 
+    private void report(Place place, @Nullable StateNode before, @Nullable StateNode after) {
+        changes.add(new ConsoleJson()
+                .verbatim("path", place.path())
+                .verbatim("before", text(place, earlier, before))
+                .verbatim("after", text(place, later, after)));
+    }
+
     private void compareParts(Place place, StateNode before, StateNode after) {
         if (before instanceof StateNode.Fields one && after instanceof StateNode.Fields other) {
             compareFields(place, one.fields(), other.fields());
         } else if (before instanceof StateNode.Entries one && after instanceof StateNode.Entries other) {
             compareFields(place, one.fields(), other.fields());
-            compareEntries(place, one.entries(), other.entries());
+            compareEntries(place, one.type(), one.entries(), other.entries());
         } else if (before instanceof StateNode.Elements one && after instanceof StateNode.Elements other) {
             compareFields(place, one.fields(), other.fields());
             if (StateChanges.isSet(one.type())) {
-                compareEntries(place, byItself(one), byItself(other));
+                compareEntries(place, one.type(), byItself(one), byItself(other));
             } else {
                 compareLists(place, one.elements(), other.elements());
             }
@@ -116,13 +120,32 @@ final class ConsoleDifference {
         }
     }
 
-    private void compareEntries(Place place, Map<StateNode, StateNode> before, Map<StateNode, StateNode> after) {
+    private void compareEntries(
+            Place place, String type, Map<StateNode, StateNode> before, Map<StateNode, StateNode> after) {
         for (StateNode key : union(before, after)) {
             Supplier<String> label = () -> {
                 State masked = ConsoleTree.masked(after.containsKey(key) ? later : earlier, key);
                 return masked.label(masked.root());
             };
             compare(place.child(label, ConsoleTree.isSecret(key)), before.get(key), after.get(key));
+            if (before.containsKey(key) && after.containsKey(key)) { // A key may be a mutable object.
+                compare(place.child(() -> label.get() + "(key)", false), key, key);
+            }
+        }
+        if (type.startsWith("java.util.Linked")) {
+            compareOrder(place.child(() -> "(order)", false), before.keySet(), after.keySet());
+        }
+    }
+
+    /** Reports the first place at which the common keys are in another order. */
+    private void compareOrder(Place place, Set<StateNode> before, Set<StateNode> after) {
+        List<StateNode> from = before.stream().filter(after::contains).toList();
+        List<StateNode> to = after.stream().filter(before::contains).toList();
+        for (int i = 0; i < from.size(); i++) {
+            if (!from.get(i).equals(to.get(i))) {
+                report(place, from.get(i), to.get(i));
+                return;
+            }
         }
     }
 

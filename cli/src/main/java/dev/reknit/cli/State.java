@@ -102,7 +102,8 @@ final class State {
             elements(list, parts);
         } else if (node instanceof StateNode.Entries map) {
             map.fields().forEach((name, value) -> parts.put("." + name, value));
-            sorted(map).forEach(each -> put(parts, label(each.getKey()), each.getValue()));
+            Map<String, Integer> uses = new HashMap<>();
+            sorted(map).forEach(each -> put(parts, uses, label(each.getKey()), each.getValue()));
         }
         return parts;
     }
@@ -110,18 +111,18 @@ final class State {
     /** Sets have no positions; what is in them is known by what it is. */
     private void elements(StateNode.Elements list, Map<String, StateNode> parts) {
         boolean isSet = StateChanges.isSet(list.type());
+        Map<String, Integer> uses = new HashMap<>();
         int index = 0;
         for (StateNode each : list.elements()) {
-            put(parts, isSet ? label(each) : "[" + index++ + "]", each);
+            put(parts, uses, isSet ? label(each) : "[" + index++ + "]", each);
         }
     }
 
-    private static void put(Map<String, StateNode> parts, String label, StateNode part) {
-        String unused = label;
-        for (int i = 2; parts.containsKey(unused); i++) {
-            unused = label + "#" + i;
+    /** Numbers the repetitions of a label, which {@code uses} counts. */
+    private static void put(Map<String, StateNode> parts, Map<String, Integer> uses, String label, StateNode part) {
+        if (parts.putIfAbsent(label, part) != null) {
+            parts.put(label + "#" + (uses.merge(label, 1, Integer::sum) + 1), part);
         }
-        parts.put(unused, part);
     }
 
     /** By their keys, so that what is equal is shown equally; in the map's own order if it has one. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,6 +108,37 @@ class ConsoleTest {
     void binaryContents_areOneChange() {
         assertThat(changes(blob(2, 0), blob(3, 1))).containsOnlyOnce("path=").contains("after=byte[500] {1, ");
         assertThat(changes(blob(2, 0), blob(3, 0))).isEqualTo("[]");
+    }
+
+    private static State mapWithKey(int visits) {
+        StateNode key = new StateNode.Fields(2, "Guest", Map.of("visits", new StateNode.Value("int", visits)));
+        Map<StateNode, StateNode> entries = Map.of(new Reference(2), new StateNode.Value("int", 0));
+        return new State(number -> key, new StateNode.Entries(1, "java.util.HashMap", Map.of(), entries));
+    }
+
+    private static State set(String type, long... sessions) {
+        List<StateNode> nodes =
+                LongStream.of(sessions).<StateNode>mapToObj(Reference::new).toList();
+        return new State(
+                number -> new StateNode.Fields(number, "Session", Map.of("token", new StateNode.Value("long", number))),
+                new StateNode.Elements(1, "java.util." + type, Map.of(), nodes));
+    }
+
+    @Test
+    void difference_includesChangedKeysAndOrder() {
+        assertThat(changes(mapWithKey(1), mapWithKey(2)))
+                .isEqualTo("[{path=[Guest(2)](key).visits, before=1, after=2}]");
+        assertThat(changes(set("LinkedHashSet", 2, 3), set("LinkedHashSet", 3, 2)))
+                .contains("(order)");
+        assertThat(changes(set("LinkedHashSet", 2, 3), set("LinkedHashSet", 3, 4)))
+                .doesNotContain("(order)");
+        assertThat(changes(set("HashSet", 2, 3), set("HashSet", 3, 2))).isEqualTo("[]");
+    }
+
+    @Test
+    void tree_numbersManyEqualLabelsInLinearTime() {
+        State sessions = set("HashSet", LongStream.range(2, 100_002).toArray());
+        assertThat(Json.of(ConsoleTree.children(sessions, "", 99_999))).contains("[Session(***)]#100000");
     }
 
     private static GuardedView method(String name, long retries) {

@@ -2,7 +2,6 @@ package dev.reknit.console;
 
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.view.Json;
-import java.net.URL;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,10 +22,25 @@ public final class Secrets {
     private static final String NAMES = "(?:password|passwd|passphrase|pwd|secret|token|credential|authorization|cookie"
             + "|(?:api|access|private|signing|encryption)[-_. ]?key)";
     private static final Pattern NAME = Pattern.compile("(?i)" + NAMES);
-    private static final Pattern URL = Pattern.compile("(?i)(?:://|jdbc:)\\S+");
-    private static final Pattern ASSIGNMENT = Pattern.compile("(?i)(" + NAMES
-            + "\\w{0,20}[\"']? ?[=:] ?(?:Basic |Bearer )?|\\bBearer )"
-            + "(?:\".*?(?:(?<!\\\\)\"|$)|'[^']*'?|\\*{3}(?=[@&;])|\\S+)");
+
+    /** Ends at white space, or with the JSON string that holds it. */
+    private static final Pattern URL = Pattern.compile("(?i)(?:(?:https?)?://|jdbc:)\\S+?(?=\\\\*[\"'][,}\\]]|\\s|$)");
+
+    /** The value of these headers has several words, and extends to the end of the line. */
+    private static final Pattern HEADER =
+            Pattern.compile("(?i)((?:authorization|cookies?)\\h*+[=:]\\h*+)(?!Basic |Bearer |[\"'\\[]).+");
+
+    private static final String VALUE = String.join(
+            "|",
+            "\".*?(?:(?<!\\\\)\"|$)",
+            "'[^']*'?",
+            "\\\\+\"[^\"]*\\S*", // A string of JSON that is itself in a string.
+            "\\[[^\\]]*\\S*",
+            "\\{[^}]*\\S*",
+            "\\*{3}(?=[@&;])", // Already masked in a URL.
+            "\\S+");
+    private static final Pattern ASSIGNMENT = Pattern.compile(
+            "(?is)(" + NAMES + "\\w{0,20}\\\\*[\"']?\\h*[=:]\\h*(?:Basic |Bearer )?|\\bBearer )(?:" + VALUE + ")");
 
     private Secrets() {}
 
@@ -40,6 +54,7 @@ public final class Secrets {
         // The margin lets a URL that crosses the limit be recognized.
         String start = text.substring(0, Math.min(text.length(), 2 * MAX_LENGTH));
         String masked = URL.matcher(start).replaceAll(url -> Matcher.quoteReplacement(Redaction.of(url.group())));
+        masked = HEADER.matcher(masked).replaceAll("$1" + MASK);
         masked = ASSIGNMENT.matcher(masked).replaceAll("$1" + MASK);
         return text.length() <= MAX_LENGTH
                 ? masked

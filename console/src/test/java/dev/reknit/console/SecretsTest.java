@@ -17,6 +17,16 @@ class SecretsTest {
             sent Bearer s3cr3t                              | sent Bearer ***
             {"api_key": "s3 \\" cr3t", "n": 1}              | {"api_key": ***, "n": 1}
             DB_PASSWORD='s3 cr3t' n=1                       | DB_PASSWORD=*** n=1
+            https://s3cr3t@git.invalid/a                    | https://***@git.invalid/a
+            {"a":"https://db.invalid","pwd":"s3@cr3t"}      | {"a":"https://db.invalid","pwd":***}
+            {"a":"https://db.invalid","to":"ann@b"}         | {"a":"https://db.invalid","to":"ann@b"}
+            password   =  s3cr3t                            | password   =  ***
+            Authorization: Token s3cr3t                     | Authorization: ***
+            Authorization=[Basic s3cr3t] n=1                | Authorization=*** n=1
+            Cookie: a=1; sid=s3cr3t                         | Cookie: ***
+            "tokens": ["a", "s3cr3t"]                       | "tokens": ***
+            "credentials": {"ann": "s3cr3t"}                | "credentials": ***
+            \\"pwd\\": \\"s3 cr3t\\" n=1                    | \\"pwd\\": *** n=1
             key=main method=Tokens.get() author=ann         | key=main method=Tokens.get() author=ann
             """)
     void text_losesOnlyItsSecrets(String text, String masked) {

@@ -139,6 +139,8 @@ final class Browser implements AutoCloseable {
                 .filter(each -> each.getLevel().equals(java.util.logging.Level.SEVERE))
                 .map(LogEntry::getMessage)
                 .filter(each -> !each.matches("http://127.0.0.1:\\S+/api/\\S+ - Failed to load resource.*"))
+                // The browser may fetch the icon again after a click, when the test has already stopped the console.
+                .filter(each -> !each.contains("/icon.svg - Failed to load resource: net::"))
                 .toList();
     }
 
