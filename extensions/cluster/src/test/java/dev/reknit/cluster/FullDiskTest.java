@@ -34,7 +34,7 @@ class FullDiskTest {
 
             a.fillDisk(false);
             Waiting.until(() -> a.ask("gauges").equals("1 1"));
-            assertThat(a.ask("CLUSTER_STORAGE_RECOVERED")).contains("replica-a");
+            Waiting.until(() -> a.ask("CLUSTER_STORAGE_RECOVERED").contains("replica-a"));
             assertThat(a.ask("CLUSTER_MEMBER_REBUILT")).isEqualTo("[]");
             others.end("c");
             assertThat(a.ask("bolt", 1)).isEqualTo(3);
