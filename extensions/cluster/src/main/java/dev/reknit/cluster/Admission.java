@@ -30,6 +30,7 @@ final class Admission {
     private final Monitor monitor;
     private long restartedNanos = System.nanoTime() - MAX_RESTART_NANOS;
     private long restartDelayNanos = MIN_RESTART_NANOS;
+    private boolean awaitsDisk;
 
     Admission(ClusterSettings settings, Node node, Reports reports, Membership membership, Monitor monitor) {
         this.settings = settings;
@@ -42,6 +43,9 @@ final class Admission {
     /** Takes the next step, if this member is not in the group. */
     void goOn(List<Report> all) throws IOException {
         String storageFailure = node.storageFailure();
+        if (storageFailure == null) {
+            reportRecovery();
+        }
         if (node.isFenced()) {
             monitor.out(ClusterCode.CLUSTER_MEMBER_FENCED, FORMER_MEMBER);
         } else if (storageFailure != null) {
@@ -56,13 +60,20 @@ final class Admission {
     }
 
     private void awaitDisk(String failure) throws IOException {
+        awaitsDisk = true;
         monitor.storageFailed(failure);
         node.suspend(failure);
         if (isRestartDue() && node.probeDisk() == null) {
             node.start();
-            if (!node.hasEnded()) {
-                monitor.storageRecovered();
-            }
+            reportRecovery();
+        }
+    }
+
+    /** The first start after the disk is back may fail for another reason, so any later one counts too. */
+    private void reportRecovery() {
+        if (awaitsDisk && !node.hasEnded()) {
+            awaitsDisk = false;
+            monitor.storageRecovered();
         }
     }
 

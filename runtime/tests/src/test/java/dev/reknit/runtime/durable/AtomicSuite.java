@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.StateRecoveryException;
 import dev.reknit.testkit.crash.CrashSuite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,6 +61,9 @@ public final class AtomicSuite {
             } catch (Exception failed) {
                 if (failed.getCause() instanceof AssertionError wrong) {
                     throw wrong;
+                }
+                if (failed.getCause() instanceof StateRecoveryException lost) {
+                    throw new AssertionError("an object was not recovered", lost);
                 }
                 throw new IllegalStateException(failed);
             }

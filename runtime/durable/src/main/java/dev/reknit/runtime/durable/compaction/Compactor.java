@@ -85,7 +85,7 @@ public final class Compactor {
     }
 
     /** Notes that checkpoint files have replaced the log before a position. */
-    public void neededFrom(long position) {
+    public void replacedBefore(long position) {
         neededFrom = position;
     }
 

@@ -325,7 +325,7 @@ public final class DurableStore implements Viewed {
         unprunedCheckpoints = 0;
         contents.deleteObsolete();
         long needed = checkpointIndex.neededFrom(index, settled());
-        compactor.neededFrom(needed);
+        compactor.replacedBefore(needed);
         units.carry(needed, Durables.of(environment)::known);
         lifetimes.carry(needed);
         store.prune(directory.carriedBefore(store, needed));
