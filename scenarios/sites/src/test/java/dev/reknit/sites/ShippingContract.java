@@ -52,7 +52,7 @@ public abstract class ShippingContract extends Places {
         book("old", "shipped", ship());
         checkpointOnly();
         List<String> checkpoints = named(store, ".snapshot");
-        flip(store, checkpoints.get(checkpoints.size() - 2), 0.8);
+        flip(store, checkpoints.get(checkpoints.size() - 1), 0.8);
 
         assertThat(book("old", "held back", ship())).contains("SHIPPING_LOCAL_DAMAGE", "SHIPPING_INCOMPLETE");
 
