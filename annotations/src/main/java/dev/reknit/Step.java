@@ -1,0 +1,27 @@
+package dev.reknit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Records the outcome of a method that a {@link Workflow} calls. A recorded step never runs again; one that a crash
+ * interrupts does. An {@link Atomic} or {@link Journaled} step commits with its record, and so acts exactly once.
+ *
+ * <p>Policies apply inside the step. Outside of a run, or within another step, it is a plain call.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface Step {
+    /** The name under which the step is recorded; by default the method name. */
+    String name() default "";
+
+    /**
+     * The method of the same class that compensates this step if the run fails or is cancelled. It takes the step's
+     * parameters, and optionally after them an {@link java.util.Optional} of the result, empty if the step failed.
+     */
+    String undo() default "";
+}

@@ -1,0 +1,31 @@
+package dev.reknit;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method to its end, even across crashes. After a restart the body runs again, and each recorded {@link Step}
+ * returns its outcome instead of running. The body must therefore leave all effects to steps.
+ *
+ * <p>There is one run for each value of the {@link Key} parameter, or one for each call if there is none. It needs the
+ * artifact {@code reknit-workflow}, and a receiver that was passed to {@code Workflows.serve}.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface Workflow {
+    /** The name under which runs are stored; by default the simple class name, a dot and the method name. */
+    String name() default "";
+
+    /** Distinguishes methods with the same {@link #name}. A run resumes on the version that started it. */
+    int version() default 1;
+
+    /** How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}. */
+    String keep() default "24h";
+
+    /** The name of the store that holds the runs. */
+    String store() default "default";
+}

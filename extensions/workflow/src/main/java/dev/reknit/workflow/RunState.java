@@ -1,0 +1,25 @@
+package dev.reknit.workflow;
+
+
+/** The state of a run. */
+public enum RunState {
+    /** The body is executing, or will resume after a crash. */
+    RUNNING,
+    /** The run waits for its start, the end of a sleep or its next attempt. */
+    WAITING,
+    /** The run needs an operator. Nothing executes, and nothing is compensated. */
+    BLOCKED,
+    /** Steps are being compensated. */
+    UNDOING,
+    /** The body has returned. */
+    DONE,
+    /** The body has thrown, and the steps are compensated. */
+    FAILED,
+    /** The run was cancelled or abandoned. */
+    CANCELLED;
+
+    /** Returns whether the run is done, failed or cancelled. */
+    public boolean hasEnded() {
+        return this == DONE || this == FAILED || this == CANCELLED;
+    }
+}

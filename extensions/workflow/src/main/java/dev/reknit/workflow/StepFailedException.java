@@ -1,0 +1,22 @@
+package dev.reknit.workflow;
+
+import dev.reknit.FaultToleranceException;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces an exception that cannot be rebuilt from its record, both in the first execution and in each replay. */
+public final class StepFailedException extends FaultToleranceException {
+    private static final long serialVersionUID = 1;
+
+    private final String exceptionClass;
+
+    /** Creates one from the class name, message and cause of the original. */
+    public StepFailedException(String exceptionClass, @Nullable String message, @Nullable Throwable cause) {
+        super(exceptionClass + ": " + message, cause);
+        this.exceptionClass = exceptionClass;
+    }
+
+    /** Returns the class name of the original exception. */
+    public String exceptionClass() {
+        return exceptionClass;
+    }
+}

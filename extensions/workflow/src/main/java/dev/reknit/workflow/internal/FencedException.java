@@ -1,0 +1,12 @@
+package dev.reknit.workflow.internal;
+
+
+/** The run has another owner or epoch, so nothing was written. */
+public final class FencedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    /** Creates one for the run as its former owner knew it. */
+    public FencedException(StoredRun run) {
+        super("this process no longer owns a run of " + run.name() + " (epoch " + run.epoch() + ")");
+    }
+}

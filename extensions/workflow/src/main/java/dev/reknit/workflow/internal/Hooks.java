@@ -1,0 +1,36 @@
+package dev.reknit.workflow.internal;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Extension points for containers and tests. Add an element to install it, and remove it to uninstall it. */
+public final class Hooks {
+    /** Wrap each attempt of a step, inside its policies. */
+    public static final List<Around> AROUND = new CopyOnWriteArrayList<>();
+
+    /** Report a transaction of the calling thread that Reknit may not know. */
+    public static final List<BooleanSupplier> IN_TRANSACTION = new CopyOnWriteArrayList<>();
+
+    /** Observe the records. */
+    public static final List<RecordListener> LISTENERS = new CopyOnWriteArrayList<>();
+
+    private Hooks() {}
+
+    /** Wraps an attempt. Its outcome is recorded only after this returns, unless the step is atomic. */
+    @FunctionalInterface
+    public interface Around {
+        /** Calls the attempt, and returns its result. */
+        @Nullable Object around(@Nullable Object self, Method method, Callable<@Nullable Object> attempt) throws Exception;
+    }
+
+    /** An error from it drops the execution as a crash would, and reaches the caller. The next call replays. */
+    @FunctionalInterface
+    public interface RecordListener {
+        /** Called before a record is written, and again when it is durable. */
+        void onRecord(String name, String key, int index, boolean durable);
+    }
+}

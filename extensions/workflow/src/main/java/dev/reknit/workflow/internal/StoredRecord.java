@@ -1,0 +1,37 @@
+package dev.reknit.workflow.internal;
+
+
+/**
+ * One entry in the history of a run.
+ *
+ * @param index its place in the history, from 0 without gaps
+ * @param position the number of the step or sleep, from 1; negated for its compensation; otherwise 0
+ * @param name of the step
+ * @param time epoch milliseconds by the store's clock
+ * @param attempt the number of the attempt, from 1; 0 if none applies
+ * @param error the class of the exception, or an empty string
+ * @param payload application data, opaque to stores
+ */
+public record StoredRecord(int index, int position, Kind kind, String name, long time, int attempt, String error, byte[] payload) {
+    /** The kinds of record. Stores save the name. */
+    public enum Kind {
+        /** The arguments of the run. */
+        START,
+        /** A step has returned. */
+        RESULT,
+        /** A step has thrown. */
+        FAILURE,
+        /** An attempt has failed, and another is due. */
+        ATTEMPT,
+        /** A step has returned a value that cannot be saved. */
+        UNSAVED,
+        /** A sleep has begun. */
+        SLEEP,
+        /** The body was cancelled at this position. */
+        CANCEL,
+        /** The body has thrown, and compensation begins. */
+        UNDO,
+        /** The outcome of the run. */
+        END
+    }
+}

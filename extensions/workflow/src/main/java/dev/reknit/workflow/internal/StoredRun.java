@@ -1,0 +1,28 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.RunState;
+import java.util.UUID;
+
+/**
+ * The row of a run. Times are epoch milliseconds by the store's clock.
+ *
+ * @param id random; differs when a key is reused
+ * @param due when an active run may be claimed, or an ended one purged
+ * @param keep milliseconds of retention after the end
+ * @param epoch the fencing token, which each claim raises
+ * @param claims the number of claims since the latest record or release
+ * @param cancelled whether cancellation was requested
+ * @param reason why it is blocked, failed or cancelled; otherwise empty
+ */
+public record StoredRun(String name, String key, UUID id, int version, RunState state, long created, long due, long keep,
+        long epoch, int claims, boolean cancelled, String reason) {
+    /** Returns the name and version, as {@link RunStore#claim(java.util.Set, int)} takes them. */
+    public String workflow() {
+        return name + "#" + version;
+    }
+
+    /** Returns whether it is neither blocked nor ended. */
+    public boolean isActive() {
+        return state != RunState.BLOCKED && !state.hasEnded();
+    }
+}
