@@ -1,0 +1,19 @@
+package dev.reknit.workflow.internal;
+
+/** Operates the runs of a store. An action that a run's state does not allow throws {@link IllegalStateException}. */
+public interface WorkflowsMXBean extends RunReader {
+    /** Resumes a run that waits for an attempt, is blocked, or has failed without compensating a step. */
+    void retry(String name, String key);
+
+    /** Ends a run after compensating its steps. */
+    void cancel(String name, String key);
+
+    /** Ends a run without compensation. */
+    void abandon(String name, String key);
+
+    /** Deletes an ended run, which frees its key. */
+    void delete(String name, String key);
+
+    /** Stops or allows the resumption of runs. */
+    void setPaused(boolean paused);
+}
