@@ -23,6 +23,10 @@
         </dependency>
         <dependency>
             <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
             <artifactId>reknit-durable</artifactId>
         </dependency>
         <dependency>

@@ -48,6 +48,10 @@ final class ConsoleProblems {
         addStores(reading);
         addBackups(reading);
         addClusters(program);
+        program.blockedRuns().values().stream()
+                .flatMap(List::stream)
+                .forEach(run -> error(
+                        "workflows", "Run " + run.key() + " of " + run.name() + " is blocked", run.reason(), null));
         for (BreakerView each : reading.view().breakers()) {
             String title = "Breaker " + each.name() + " is " + words(each.state());
             if (each.state().equals("OPEN") || each.state().equals("FORCED_OPEN")) {

@@ -1,10 +1,14 @@
 package dev.reknit.cli;
 
+import dev.reknit.console.Query;
 import dev.reknit.console.Secrets;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.runtime.store.MemberStatus;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunReader.Run;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.Path;
@@ -39,6 +43,8 @@ final class ConsoleProgram implements AutoCloseable {
     private final Thread onExit = new Thread(this::detach);
     private final ConsolePoller<ConsoleReading> readings;
     private final ConsolePoller<Map<String, List<MemberStatus>>> clusters;
+    private final ConsolePoller<Map<String, List<Run>>> blockedRuns;
+    private volatile Map<String, ? extends RunReader> workflows = Map.of();
     private volatile @Nullable Instant readAt;
     private long lastEvent;
     private boolean enabledCounting;
@@ -51,6 +57,7 @@ final class ConsoleProgram implements AutoCloseable {
         properties = process.systemProperties();
         readings = new ConsolePoller<>(INTERVAL, () -> remotely(this::read));
         clusters = new ConsolePoller<>(INTERVAL, () -> remotely(this::readClusters));
+        blockedRuns = new ConsolePoller<>(INTERVAL, () -> remotely(this::readBlockedRuns));
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
@@ -98,6 +105,29 @@ final class ConsoleProgram implements AutoCloseable {
         return members;
     }
 
+    private Map<String, List<Run>> readBlockedRuns() throws IOException {
+        workflows = process.workflows();
+        Map<String, List<Run>> blocked = new TreeMap<>();
+        workflows.forEach(
+                (store, runs) -> blocked.put(store, runs.list(null, RunState.BLOCKED, "", "", ConsoleRuns.PAGE)));
+        return blocked;
+    }
+
+    /** Returns the first blocked runs of each store that has workflows. */
+    Map<String, List<Run>> blockedRuns() {
+        return Objects.requireNonNullElse(blockedRuns.value(), Map.of());
+    }
+
+    /** Answers a request of the workflow page, unless the process is known not to respond. */
+    ConsoleJson runs(Query query) {
+        String outage = outage();
+        RunReader runs = workflows.get(query.text("store"));
+        if (outage != null || runs == null) {
+            throw new CannotException(Objects.requireNonNullElse(outage, "The store has no workflows."));
+        }
+        return ConsoleRuns.page(runs, query);
+    }
+
     long pid() {
         return pid;
     }
@@ -112,7 +142,7 @@ final class ConsoleProgram implements AutoCloseable {
         return Locations.path(properties.getOrDefault("user.dir", "."));
     }
 
-    private boolean hasEnded() {
+    boolean hasEnded() {
         return handle.isPresent() && !handle.get().isAlive();
     }
 
@@ -161,6 +191,7 @@ final class ConsoleProgram implements AutoCloseable {
     private void detach() {
         readings.close();
         clusters.close();
+        blockedRuns.close();
         if (!hasEnded()) {
             CompletableFuture.runAsync(this::disconnect)
                     .completeOnTimeout(null, UNRESPONSIVE_SECONDS, TimeUnit.SECONDS)

@@ -39,7 +39,7 @@ final class ConsoleSession implements AutoCloseable {
     ConsoleSession(StorePlace place, @Nullable KeyProvider keys, @Nullable BackupTarget repository) throws IOException {
         this.program = null;
         this.keys = keys;
-        if (place.objects().isEmpty()) {
+        if (place.objects().isEmpty() && !place.hasSharedRuns(keys)) {
             place.look().close(); // Fails before the server starts if there is no store.
         }
         title = place.toString();
@@ -57,6 +57,9 @@ final class ConsoleSession implements AutoCloseable {
         endpoints.put("status", query -> status());
         endpoints.put("backups", query -> backups.page(reading()));
         endpoints.put("objects", query -> store(query).objects(query));
+        endpoints.put(
+                "runs",
+                query -> program == null || program.hasEnded() ? store(query).runs(query) : program.runs(query));
         endpoints.put("history", query -> store(query).object(query, ConsoleObject::history));
         endpoints.put("state", query -> store(query).object(query, ConsoleObject::state));
         endpoints.put("difference", query -> store(query).object(query, ConsoleObject::difference));
@@ -79,6 +82,9 @@ final class ConsoleSession implements AutoCloseable {
     private ConsoleJson status() {
         ConsoleJson status = new ConsoleJson()
                 .with("title", title)
+                .verbatim(
+                        "workflowStores",
+                        program == null ? List.of() : program.blockedRuns().keySet())
                 .with("stores", reading().view().stores());
         ConsoleProblems problems = new ConsoleProblems();
         stores.values().forEach(each -> each.report(problems));

@@ -7,6 +7,8 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreView;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -58,7 +60,7 @@ final class ConsoleStore implements AutoCloseable {
             Collection<StorePlace> objects = place.objects().values();
             List<String> damage = new ArrayList<>();
             String summary = objects.size() + " objects";
-            for (StorePlace each : objects.isEmpty() ? List.of(place) : objects) {
+            for (StorePlace each : objects.isEmpty() && !place.hasSharedRuns(keys) ? List.of(place) : objects) {
                 Findings found = confirmedFindings(each);
                 if (found.unknown() != null && !found.isDamaged()) {
                     throw new CannotException(found.unknown());
@@ -172,6 +174,20 @@ final class ConsoleStore implements AutoCloseable {
             }
             return answer.apply(selected, query).with("place", place.toString());
         });
+    }
+
+    /** Answers a request of the workflow page. */
+    ConsoleJson runs(Query query) {
+        try (RunStore rows = place.sharedRuns(keys)) {
+            if (rows != null) {
+                return ConsoleRuns.page(new Operations(rows), query).with("url", place.toString());
+            }
+        }
+        return read(
+                query,
+                () -> shared.isEmpty()
+                        ? ConsoleRuns.page(new SavedRuns(index(place).view, index(place).holdings), query)
+                        : new ConsoleJson().with("runs", List.of()));
     }
 
     private synchronized ConsoleJson read(Query query, Supplier<ConsoleJson> reader) {

@@ -5,6 +5,7 @@ import com.sun.tools.attach.VirtualMachine;
 import dev.reknit.runtime.durable.StoreMXBean;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.reliability.Lifetimes;
+import dev.reknit.workflow.internal.WorkflowsMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.RuntimeMXBean;
@@ -194,6 +195,11 @@ final class LiveProcess implements AutoCloseable {
     /** As {@link #stores}, but empty if there is none. */
     Map<String, StoreMXBean> storesIfAny() throws IOException {
         return proxies("Store", StoreMXBean.class);
+    }
+
+    /** Returns the workflow runs by store. */
+    Map<String, WorkflowsMXBean> workflows() throws IOException {
+        return proxies("Workflows", WorkflowsMXBean.class);
     }
 
     /** The beans of a type, by what they stand for. */

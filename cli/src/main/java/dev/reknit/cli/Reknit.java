@@ -27,6 +27,7 @@ import picocli.CommandLine.ScopeType;
             DiffCommand.class,
             HoldersCommand.class,
             DoubtsCommand.class,
+            RunsCommand.class,
             VerifyCommand.class,
             RepairCommand.class,
             CopyCommand.class,

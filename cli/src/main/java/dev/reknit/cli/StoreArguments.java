@@ -32,6 +32,11 @@ class StoreArguments extends KeyArguments {
         return new StorePlace(place);
     }
 
+    /** Returns the argument as a process id; null unless it is a number. */
+    final @Nullable Long pid() {
+        return place.matches("\\d{1,18}") ? Long.valueOf(place) : null;
+    }
+
     /** The store as it is now, without its lock: another process may have it open. */
     final StoreView view() {
         return view(place());

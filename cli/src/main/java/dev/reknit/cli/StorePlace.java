@@ -8,9 +8,12 @@ import dev.reknit.runtime.shipping.SiteProvider;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.FolderLocator;
+import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.ReadOnlyFolder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreLayout;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.RunStoreLocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -90,6 +93,24 @@ record StorePlace(Location location) {
                             objects.put(new Identity(object.name(), object.key()), new StorePlace(place)));
         }
         return objects;
+    }
+
+    boolean hasSharedRuns(@Nullable KeyProvider keys) {
+        try (RunStore runs = sharedRuns(keys)) {
+            return runs != null;
+        }
+    }
+
+    /** Opens the workflow runs of a store that several processes share; null for any other store. */
+    @Nullable
+    RunStore sharedRuns(@Nullable KeyProvider keys) {
+        for (RunStoreLocator each : Parts.of(RunStoreLocator.class, StorePlace.class.getClassLoader())) {
+            RunStore runs = each.locate(text(), keys);
+            if (runs != null) {
+                return runs;
+            }
+        }
+        return null;
     }
 
     /** The store, which has to be there, to be changed. */

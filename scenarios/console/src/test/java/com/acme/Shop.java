@@ -130,6 +130,7 @@ public class Shop {
                 switch (line) {
                     case "backup" -> Backups.now();
                     case "buy" -> carts.get(3).add("salt", 5);
+                    case "order" -> Checkout.fill(MARKUP);
                     case "join" -> pretendToJoinACluster();
                     case "counting" ->
                         reply = dev.reknit.runtime.Reknit.metrics().countsSuccesses();

@@ -9,6 +9,7 @@ import {Objects} from './objects.js';
 import {Overview} from './overview.js';
 import {Pools} from './pools.js';
 import {alert, badge, loaded, muted} from './widgets.js';
+import {Workflows} from './workflows.js';
 
 const {a, b, button, div, h1, header, img, main, nav} = tags;
 
@@ -17,6 +18,7 @@ const PAGES = [
   {title: 'Methods', view: Methods, needsProcess: true},
   {title: 'Pools', view: Pools, needsProcess: true},
   {title: 'Objects', view: Objects},
+  {title: 'Workflows', view: Workflows},
   {title: 'Backups', view: Backups},
   {title: 'Cluster', view: Cluster, needsProcess: true},
 ].map(page => ({...page, id: page.title.toLowerCase()}));

@@ -62,12 +62,14 @@ class PagesTest {
                 markup();
                 paging(shop);
                 backups(shop);
+                workflows(shop);
                 browser.click("Cluster").shows("not a member of a cluster");
                 shop.ask("join");
                 cluster();
                 shop.close();
                 browser.click("Overview").shows("has ended. The last reading", "offline", "Shop.charge() is open");
                 browser.screenshot("ended");
+                browser.click("Workflows").click("declined").shows("charge failure");
             }
             browser.shows("The console has stopped");
         }
@@ -158,6 +160,23 @@ class PagesTest {
         Files.move(folder.resolve("backups"), folder.resolve("unmounted"));
         assertThat(shop.ask("backup")).isEqualTo("failed");
         browser.shows("failing").click("Overview").shows("The last backup of store default failed");
+    }
+
+    private void workflows(Jvm shop) throws IOException {
+        browser.click("Workflows").shows("serves no workflows");
+        shop.ask("order");
+        browser.click("Overview").shows("of Checkout.place is blocked");
+        browser.click("Workflows")
+                .shows("declined Checkout.place 1 failed", Shop.MARKUP)
+                .screenshot("workflows");
+        browser.click("<img")
+                .shows(
+                        "reserve result",
+                        "charge failure",
+                        "reknit runs " + shop.process().pid() + " retry");
+        assertThat(browser.driver.findElements(By.cssSelector(".timeline .failed")))
+                .isNotEmpty();
+        browser.lacks(Shop.SECRET).screenshot("run");
     }
 
     private void damagedStore() throws IOException {

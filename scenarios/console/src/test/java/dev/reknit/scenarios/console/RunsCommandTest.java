@@ -1,0 +1,89 @@
+package dev.reknit.scenarios.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.acme.Checkout;
+import dev.reknit.cli.Reknit;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands that the workflow page offers, on a real application and its folder. */
+@Timeout(300)
+class RunsCommandTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void runs_areOperatedInTheProcess_andReadFromItsFolder() throws IOException {
+        Files.writeString(folder.resolve("reknit.properties"), "reknit.store.default.folder = runs");
+        Path store = folder.resolve("runs");
+        try (Jvm shop = Jvm.start(folder, Checkout.class.getName())) {
+            long pid = shop.process().pid();
+            assertThat(shop.ask("stuck")).isEqualTo("BLOCKED");
+            Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+                assertThat(runs(0, pid, "show Checkout.place preorder-1")).contains("waiting: until", "sleep");
+                assertThat(runs(0, pid, "show Checkout.place preorder-2")).contains("waiting: until", "sleep");
+            });
+            assertThat(runs(1, pid, "--json")).hasLineCount(4).isEqualTo(runs(1, store, "--json"));
+            assertThat(runs(0, pid, "--state failed")).contains("declined").doesNotContain("stuck");
+            assertThat(runs(1, store, "show Checkout.place stuck"))
+                    .containsPattern("failure +2 +charge .*IllegalStateException")
+                    .isEqualTo(runs(1, pid, "show Checkout.place stuck"));
+
+            retries(shop, pid);
+            endings(shop, pid);
+            runs(0, pid, "pause");
+            assertThat(runs(3, pid, "--store other")).contains("--store: default");
+        }
+        assertThat(runs(0, store, "list Checkout.place"))
+                .contains("paused", "done", "abandoned")
+                .doesNotContain("preorder-1");
+        assertThat(runs(3, store, "resume")).contains("process id");
+    }
+
+    private static void retries(Jvm shop, long pid) throws IOException {
+        runs(0, pid, "retry Checkout.place declined");
+        assertThat(shop.ask("declined")).isEqualTo("paid");
+        assertThat(runs(3, pid, "retry Checkout.place declined")).contains("is done");
+        runs(0, pid, "retry Checkout.place stuck");
+        assertThat(shop.ask("stuck")).isEqualTo("FAILED");
+        assertThat(runs(3, pid, "retry Checkout.place stuck")).contains("were compensated");
+    }
+
+    private static void endings(Jvm shop, long pid) throws IOException {
+        assertThat(runs(3, pid, "delete Checkout.place preorder-1")).contains("Cancel or abandon");
+        runs(0, pid, "cancel Checkout.place preorder-1");
+        runs(0, pid, "abandon Checkout.place preorder-2");
+        assertThat(shop.ask("preorder-1")).isEqualTo("CANCELLED");
+        assertThat(shop.ask("preorder-2")).isEqualTo("CANCELLED");
+        assertThat(runs(0, pid, "show Checkout.place preorder-1")).contains("release");
+        assertThat(runs(0, pid, "show Checkout.place preorder-2")).doesNotContain("release");
+        runs(0, pid, "delete Checkout.place preorder-1");
+        assertThat(runs(3, pid, "show Checkout.place preorder-1")).contains("There is no run");
+    }
+
+    @Test
+    void argumentsThatDoNotFitTheAction_areRejected() {
+        assertThat(runs(2, folder, "cancel Checkout.place")).contains("needs the NAME and KEY");
+        assertThat(runs(2, folder, "pause Checkout.place")).contains("whole store");
+        assertThat(runs(2, folder, "--store other")).contains("only to a process");
+    }
+
+    private static String runs(int exitCode, Object place, String arguments) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text);
+        String[] line = Stream.concat(Stream.of("runs", place.toString()), Stream.of(arguments.split(" ")))
+                .toArray(String[]::new);
+        assertThat(Reknit.run(out, out, line)).as("%s", text).isEqualTo(exitCode);
+        return text.toString();
+    }
+}
