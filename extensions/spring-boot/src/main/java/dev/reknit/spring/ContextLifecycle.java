@@ -30,6 +30,8 @@ import org.springframework.util.ClassUtils;
 final class ContextLifecycle implements BeanPostProcessor, ApplicationListener<ContextClosedEvent>, Ordered {
     static final boolean HAS_JDBC =
             ClassUtils.isPresent("dev.reknit.jdbc.DataSources", ContextLifecycle.class.getClassLoader());
+    static final boolean HAS_WORKFLOWS =
+            ClassUtils.isPresent("dev.reknit.workflow.Workflows", ContextLifecycle.class.getClassLoader());
 
     private static final String SHUTDOWN = "reknitShutdown";
     private static final List<ContextLifecycle> OPEN = new CopyOnWriteArrayList<>();

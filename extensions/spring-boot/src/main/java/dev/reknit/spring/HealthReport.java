@@ -57,6 +57,9 @@ record HealthReport(boolean down, Map<String, Object> details) {
         details.put("stoppedReplicas", stopped);
         details.put("unhealthyMembers", unhealthy);
         details.put("unreadyMembers", unreadyMembers());
+        if (ContextLifecycle.HAS_WORKFLOWS) {
+            ServedWorkflows.addHealth(details);
+        }
         return new HealthReport(down, details);
     }
 

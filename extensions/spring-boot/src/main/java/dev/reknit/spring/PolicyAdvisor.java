@@ -1,5 +1,7 @@
 package dev.reknit.spring;
 
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.SuspendFunction;
@@ -57,6 +59,7 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
     private final MethodInterceptor advice = this::invoke;
     private final Map<MethodClassKey, ProxiedMethod> methods = new ConcurrentHashMap<>();
     private final Set<Method> reported = ConcurrentHashMap.newKeySet();
+    private final Set<Method> steps = ConcurrentHashMap.newKeySet();
     private final Pointcut pointcut = new Guarded(null);
 
     PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions) {
@@ -100,6 +103,13 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
         List<?> rest = AdviceChain.after(advice, call).stream()
                 .filter(each -> each != advice)
                 .toList();
+        if (!steps.isEmpty() && isStepOfRun(call)) {
+            return AdviceChain.run(
+                    call,
+                    rest.stream()
+                            .filter(each -> !AdviceChain.is(each, TRANSACTION))
+                            .toList());
+        }
         int index = 0;
         while (index < rest.size() && !beginsTransaction(rest.get(index))) {
             index++;
@@ -113,6 +123,25 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
                 new MethodClassKey(call.getMethod(), target),
                 key -> new ProxiedMethod(AopUtils.getMostSpecificMethod(call.getMethod(), target), async));
         return AdviceChain.split(call, rest, index, method::around);
+    }
+
+    private boolean isStepOfRun(MethodInvocation call) {
+        Method method = AopUtils.getMostSpecificMethod(call.getMethod(), AdviceChain.targetClass(call));
+        return steps.contains(method) && StepTransactions.appliesTo(method);
+    }
+
+    /** Returns whether a transactional method is a step, and remembers it if so. */
+    private boolean registerStep(Method method, Declared declared) {
+        if (declared.annotation(Step.class) != null && ContextLifecycle.HAS_WORKFLOWS) {
+            steps.add(method);
+            return true;
+        }
+        if (declared.annotation(Workflow.class) != null && declared.annotation(Step.class) == null) {
+            throw new IllegalStateException(method.getDeclaringClass().getName() + "." + method.getName()
+                    + " is a @Workflow with @Transactional, but a transaction cannot span a restart;"
+                    + " move @Transactional to its steps");
+        }
+        return false;
     }
 
     private boolean beginsTransaction(Object other) {
@@ -156,6 +185,9 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
                             && advisor.getPointcut().getMethodMatcher().matches(called, target))
                     .map(Advisor::getAdvice)
                     .toList();
+            if (others.stream().anyMatch(each -> AdviceChain.is(each, TRANSACTION)) && registerStep(method, declared)) {
+                return true;
+            }
             boolean transactional = others.stream().anyMatch(PolicyAdvisor.this::beginsTransaction);
             boolean async = (Future.class.isAssignableFrom(method.getReturnType())
                             || method.getReturnType() == CompletionStage.class)

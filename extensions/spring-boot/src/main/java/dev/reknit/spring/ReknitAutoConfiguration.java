@@ -16,6 +16,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
@@ -46,6 +47,22 @@ public class ReknitAutoConfiguration {
     @ConditionalOnMissingBean(ApplicationAvailability.class)
     static ApplicationAvailabilityBean applicationAvailability() {
         return new ClusterAvailability();
+    }
+
+    /** A class of its own, because the types of its beans cannot be loaded without their libraries. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "dev.reknit.workflow.Workflows")
+    static class WorkflowConfiguration {
+        @Bean
+        static ServedWorkflows reknitWorkflows(ConfigurableListableBeanFactory beans) {
+            return new ServedWorkflows(beans);
+        }
+
+        @Bean
+        @ConditionalOnClass(name = "org.springframework.transaction.interceptor.TransactionInterceptor")
+        static BeanPostProcessor reknitStepTransactions(ConfigurableListableBeanFactory beans) {
+            return new StepTransactions(beans);
+        }
     }
 
     @Bean(WeavingCheck.BEAN)

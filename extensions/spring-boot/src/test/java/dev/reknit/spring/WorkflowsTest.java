@@ -1,0 +1,221 @@
+package dev.reknit.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.Atomic;
+import dev.reknit.Key;
+import dev.reknit.Retry;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
+import dev.reknit.workflow.WorkflowException;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.Engines;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.testing.WorkflowCrashes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Workflows of beans, and the transactions of their steps. */
+@Timeout(180)
+class WorkflowsTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path folder;
+
+    @Import({ReknitAutoConfiguration.class, Rows.class, Desk.class})
+    @EnableTransactionManagement(proxyTargetClass = true)
+    static class Application {}
+
+    @Lazy
+    static class Desk {
+        @Autowired
+        private JdbcTemplate jdbc;
+
+        @Autowired
+        private ObjectProvider<Desk> proxy;
+
+        private int attempts;
+
+        @Workflow(name = "book")
+        String book(@Key String way, boolean commitFails) {
+            Desk desk = way.contains("proxy") ? proxy.getObject() : this;
+            return way.contains("atomic") ? desk.insertOnce(commitFails) : desk.insert(commitFails);
+        }
+
+        @Step
+        @Transactional
+        String insert(boolean commitFails) {
+            Rows.insert(jdbc);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    if (commitFails) {
+                        throw new IllegalStateException("commit failed");
+                    }
+                }
+            });
+            return "booked";
+        }
+
+        @Step
+        @Atomic
+        @Transactional
+        String insertOnce(boolean commitFails) {
+            return insert(commitFails);
+        }
+
+        @Workflow
+        @Step
+        @Retry(jitter = 0)
+        @Transactional
+        void retried() throws IOException {
+            Rows.insert(jdbc);
+            if (++attempts < 3) {
+                throw new IOException("busy");
+            }
+        }
+
+        @Workflow(name = "unsaveable")
+        @Step
+        Object unsaveable() {
+            return Thread.currentThread();
+        }
+    }
+
+    static class LongTransaction {
+        @Workflow
+        @Transactional
+        void run() {}
+    }
+
+    private ApplicationContextRunner application(boolean atomic) {
+        return new ApplicationContextRunner()
+                .withUserConfiguration(Application.class)
+                .withPropertyValues(
+                        "reknit.stores.default.folder=" + folder.resolve("store-" + atomic),
+                        "reknit.jdbc.atomic=" + atomic);
+    }
+
+    private static Operations operations() {
+        return new Operations(Engines.stores().get("default"));
+    }
+
+    @Test
+    void commitFails_noSuccessIsRecorded() {
+        for (boolean atomic : List.of(false, true)) {
+            application(atomic).run(context -> {
+                for (String way : List.of("this", "proxy", "atomic this", "atomic proxy")) {
+                    assertThatThrownBy(() -> context.getBean(Desk.class).book(way, true))
+                            .as(way)
+                            .hasMessage("commit failed");
+                    assertThat(operations().find("book", way).records())
+                            .as(way)
+                            .extracting(RunReader.Entry::kind)
+                            .contains("FAILURE")
+                            .doesNotContain("RESULT");
+                    assertThat(Rows.take(context.getBean(JdbcTemplate.class))).isZero();
+                }
+            });
+        }
+    }
+
+    @Test
+    void crashAtEachRecord_repeatsOnlyStepsThatAreNotAtomic() {
+        application(true).run(context -> {
+            for (String way : List.of("this", "proxy", "atomic this", "atomic proxy")) {
+                assertThat(WorkflowCrashes.atEachRecord(
+                                () -> context.getBean(Desk.class).book(way, false)))
+                        .isEqualTo("booked");
+                assertThat(Rows.take(context.getBean(JdbcTemplate.class)))
+                        .as(way)
+                        .isEqualTo(way.contains("atomic") ? 1 : 2);
+            }
+            assertThatThrownBy(() -> WorkflowCrashes.atEachRecord(
+                            () -> context.getBean(Desk.class).book("this", false)))
+                    .hasMessageContaining("No run was crashed");
+        });
+    }
+
+    @Test
+    void eachAttempt_hasItsOwnTransaction_asDoesAStepOutsideOfARun() {
+        application(false).run(context -> {
+            context.getBean(Desk.class).retried();
+            assertThat(Rows.take(context.getBean(JdbcTemplate.class))).isOne();
+            assertThatThrownBy(() -> context.getBean(Desk.class).insert(true)).hasMessage("commit failed");
+            assertThat(Rows.take(context.getBean(JdbcTemplate.class))).isZero();
+        });
+    }
+
+    @Test
+    void start_commitsWithTheCallersTransaction() {
+        application(true).run(context -> {
+            TransactionTemplate transaction =
+                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            Desk desk = context.getBean(Desk.class);
+            transaction.executeWithoutResult(status -> {
+                Workflows.start(() -> desk.book("rolled back", false));
+                status.setRollbackOnly();
+            });
+            assertThat(Workflows.find("book", "rolled back")).isEmpty();
+            assertThat(transaction
+                            .execute(status -> Workflows.start(() -> desk.book("committed", false)))
+                            .await(TIMEOUT))
+                    .isEqualTo("booked");
+        });
+    }
+
+    @Test
+    void transactionThatCannotIncludeTheRun_isRejected() {
+        application(false).run(context -> {
+            Desk desk = context.getBean(Desk.class);
+            new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).executeWithoutResult(status -> {
+                assertThatThrownBy(() -> desk.book("called", false)).hasMessageContaining("transaction");
+                assertThatThrownBy(() -> Workflows.start(() -> desk.book("started", false)))
+                        .hasMessageContaining("transaction");
+            });
+        });
+        application(false)
+                .withBean(LongTransaction.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("move @Transactional to its steps"));
+    }
+
+    @Test
+    void restart_resumesTheRunsOfALazyBean_andHealthReportsBlockedOnes() {
+        application(false).run(context -> {
+            assertThatThrownBy(context.getBean(Desk.class)::unsaveable).isInstanceOf(WorkflowException.class);
+            operations().setPaused(true);
+            Workflows.start(() -> context.getBean(Desk.class).book("later", false));
+        });
+        application(false).run(context -> {
+            assertThat(HealthReport.of(List.of()).details())
+                    .containsEntry("blockedRuns", Map.of("unsaveable", 1L))
+                    .containsEntry("workflowStores", Map.of("default", "paused"));
+            operations().setPaused(false);
+            assertThat(Workflows.find("book", "later").orElseThrow().await(TIMEOUT))
+                    .isEqualTo("booked");
+            assertThat(Rows.take(context.getBean(JdbcTemplate.class))).isOne();
+        });
+    }
+}
