@@ -17,23 +17,26 @@ class Orders {
     }
 
     /**
-     * Sells one, and returns how many of the article are sold. Of two at a time PostgreSQL refuses one, and every further
-     * statement of its transaction; the retry has a new one.
+     * Books a sale unless it exists, and returns how many of the article are sold. PostgreSQL aborts one of two
+     * concurrent transactions; the retry has a new one.
      */
     @Retry(retryOn = ConcurrencyFailureException.class)
     @Transactional(isolation = Isolation.SERIALIZABLE)
-    int place(String article, int cents) {
-        int sold = 1
-                + database.sql("select sold from article where name = ?")
-                        .param(article)
-                        .query(Integer.class)
-                        .single();
-        database.sql("insert into sale (article, cents) values (?, ?)")
-                .params(article, cents)
+    int place(String sale, String article, int cents) {
+        int sold = sold(article);
+        sold += database.sql("insert into sale (id, article, cents) values (?, ?, ?) on conflict do nothing")
+                .params(sale, article, cents)
                 .update();
         database.sql("update article set sold = ? where name = ?")
                 .params(sold, article)
                 .update();
         return sold;
+    }
+
+    int sold(String article) {
+        return database.sql("select sold from article where name = ?")
+                .param(article)
+                .query(Integer.class)
+                .single();
     }
 }

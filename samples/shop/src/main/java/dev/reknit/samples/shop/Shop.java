@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.web.service.registry.ImportHttpServices;
 
@@ -18,8 +19,12 @@ public class Shop {
         SpringApplication shop = new SpringApplication(Shop.class);
         FlakyNeighbour neighbour = new FlakyNeighbour(true);
         try {
-            shop.setDefaultProperties(
-                    Map.of("shop.database", new PostgresServer().url(), "shop.supplier", neighbour.url()));
+            String database = new SimpleCommandLinePropertySource(arguments).getProperty("shop.database");
+            shop.setDefaultProperties(Map.of(
+                    "shop.database",
+                    database == null ? new PostgresServer().url() : database,
+                    "shop.supplier",
+                    neighbour.url()));
             shop.run(arguments);
         } catch (IOException | RuntimeException failure) {
             neighbour.close();

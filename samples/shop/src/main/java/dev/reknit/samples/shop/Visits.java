@@ -2,6 +2,7 @@ package dev.reknit.samples.shop;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
+import dev.reknit.Step;
 import org.springframework.stereotype.Component;
 
 /** A durable bean: it goes on counting when the shop is started again. */
@@ -10,6 +11,8 @@ import org.springframework.stereotype.Component;
 class Visits {
     private long count;
 
+    /** Commits with the record of the step, so each order is counted exactly once. */
+    @Step
     @Journaled
     long next() {
         return ++count;

@@ -1,0 +1,41 @@
+package dev.reknit.samples.shop;
+
+import dev.reknit.Key;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
+import dev.reknit.workflow.Workflows;
+import org.springframework.stereotype.Service;
+
+/** Places orders. One that a crash interrupts is finished by the next start, at the price that was quoted. */
+@Service
+class Checkout {
+    private final Supplier supplier;
+    private final Orders orders;
+    private final Visits visits;
+
+    record Receipt(long visit, String article, int cents, int sold) {}
+
+    Checkout(Supplier supplier, Orders orders, Visits visits) {
+        this.supplier = supplier;
+        this.orders = orders;
+        this.visits = visits;
+    }
+
+    @Workflow(keep = "1h")
+    Receipt place(@Key String order, String article) {
+        int cents = quote(article);
+        long visit = visits.next();
+        return new Receipt(visit, article, cents, sell(article, cents));
+    }
+
+    @Step
+    private int quote(String article) {
+        return supplier.price(article);
+    }
+
+    /** A crash can repeat this step, so the database recognizes the sale by the step's key. */
+    @Step
+    private int sell(String article, int cents) {
+        return orders.place(Workflows.stepKey(), article, cents);
+    }
+}
