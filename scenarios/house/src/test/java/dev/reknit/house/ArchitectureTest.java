@@ -180,6 +180,7 @@ class ArchitectureTest {
                         "dev.reknit.runtime..",
                         "dev.reknit.cli..",
                         "dev.reknit.console..",
+                        "dev.reknit.workflow..",
                         "com.sun.tools.attach..",
                         "javax.crypto..",
                         "javax.management..",
