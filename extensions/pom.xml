@@ -26,5 +26,6 @@
         <module>sftp</module>
         <module>spring-boot</module>
         <module>spring-boot-test</module>
+        <module>workflow</module>
     </modules>
 </project>

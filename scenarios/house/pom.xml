@@ -34,6 +34,11 @@
             <artifactId>reknit-bucket4j</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Reads the list of supported types. It is built after all extensions. -->
         <dependency>
             <groupId>dev.reknit</groupId>

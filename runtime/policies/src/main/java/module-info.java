@@ -33,12 +33,14 @@ module dev.reknit.policies {
             dev.reknit.state,
             dev.reknit.store,
             dev.reknit.weaver,
+            dev.reknit.workflow,
             reknit.cluster;
 
     uses dev.reknit.runtime.DeferredResult;
     uses dev.reknit.runtime.Observer;
     uses dev.reknit.runtime.PackageOpener;
     uses dev.reknit.runtime.PolicyFactory;
+    uses dev.reknit.runtime.WorkflowPolicies;
     uses dev.reknit.runtime.context.ContextCarrier;
     uses dev.reknit.runtime.lock.LeaseStoreProvider;
 

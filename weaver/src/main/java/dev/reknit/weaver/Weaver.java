@@ -1,5 +1,6 @@
 package dev.reknit.weaver;
 
+import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.loaded.LoadedRefusals;
 import dev.reknit.weaver.loaded.LoadedRewriter;
@@ -103,7 +104,7 @@ public final class Weaver {
 
     /** Whether a class has to be given to a {@link HelperRewriter} at last. Where objects are saved, all code asks the journal anyway. */
     boolean isHelper(ClassModel type, @Nullable TrackedNest nest) {
-        return ownership != null && (nest == null || nest.saved().isEmpty()) && ownership.isHelper(type.name());
+        return (nest == null || nest.saved().isEmpty()) && (!WorkflowMethods.of(type).isEmpty() || (ownership != null && ownership.isHelper(type.name())));
     }
 
     /** A look at classes that are all known before the first is woven; null if this weaver tracks none. */
@@ -114,7 +115,7 @@ public final class Weaver {
                         new NestPlans(this, rules, index),
                         each -> new RawClassFile(each).hasTextBeginning(PolicyAnnotation.CHECKPOINTED.descriptor())
                                 || new RawClassFile(each).hasTextBeginning(PolicyAnnotation.ATOMIC.descriptor())
-                                || rules.mayConcern(each, index::read));
+                                || new RawClassFile(each).hasTextBeginning(WorkflowMethods.WORKFLOW) || new RawClassFile(each).hasTextBeginning(WorkflowMethods.STEP) || rules.mayConcern(each, index::read));
     }
 
     /**

@@ -40,6 +40,7 @@ final class LayerChain {
     private @Nullable CompletionStage<?> admission;
 
     private long waitNanos;
+private boolean skipsAttempt;
 
     /** What the driver is to do. */
     enum Step {
@@ -243,7 +244,8 @@ final class LayerChain {
             } catch (Throwable rejection) {
                 return rejected(rejection);
             }
-            if (admission != null) {
+            if (skipsAttempt) { skipsAttempt = false; at--; return settle(); }
+if (admission != null) {
                 admission = waiting(admission);
                 return Step.ADMISSION;
             }
@@ -315,4 +317,7 @@ final class LayerChain {
             end.run();
         }
     }
+
+/** The layer that is being asked for admission has set the outcome. */
+void skipAttempt() { skipsAttempt = true; }
 }

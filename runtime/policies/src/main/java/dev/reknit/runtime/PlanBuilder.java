@@ -1,5 +1,7 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.Atomic;
 import dev.reknit.BackedUp;
 import dev.reknit.Checkpointed;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the plan of a method from its annotations. The only place that does. */
 final class PlanBuilder {
+private static final List<Class<? extends Annotation>> OF_WORKFLOWS = List.of(Workflow.class, Step.class);
+
     /** Not set by the class initializer, whose failure would give its reason to the first caller only. */
     private static volatile @Nullable List<PolicyFactory<?>> factories;
 
@@ -79,7 +83,8 @@ final class PlanBuilder {
         if (classification.inspectsResults()) {
             ordered.add(new ResultCheck(classification, method.asynchronous()));
         }
-        return new Plan(
+        if (method.annotation(Workflow.class) != null ? !elsewhere.contains("Workflow") : method.annotation(Step.class) != null) { addWorkflow(ordered, method); }
+return new Plan(
                 ordered,
                 classification,
                 () -> ordered.stream()
@@ -154,7 +159,8 @@ final class PlanBuilder {
                 found.add(each.annotation().getSimpleName());
             }
         }
-        List<String> missing = new ArrayList<>(method.woven());
+        for (Class<? extends Annotation> each : OF_WORKFLOWS) { if (method.annotation(each) != null) { found.add(each.getSimpleName()); } }
+List<String> missing = new ArrayList<>(method.woven());
         missing.removeAll(found);
         if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
             throw new IncompleteRuntimeException(
@@ -221,7 +227,7 @@ final class PlanBuilder {
     /** The names of the policies that hold for a method. */
     static Set<String> policies(Method method) {
         Declared declared = Declared.of(method);
-        Set<String> names = new HashSet<>();
+        Set<String> names = new HashSet<>(); for (Class<? extends Annotation> each : OF_WORKFLOWS) { if (declared.annotation(each) != null) { names.add(each.getSimpleName()); } }
         for (PolicyFactory<?> each : factories()) {
             if (declared.annotation(each.annotation()) != null) {
                 names.add(each.annotation().getSimpleName());
@@ -256,4 +262,6 @@ final class PlanBuilder {
         factories = known;
         return known;
     }
+
+private static void addWorkflow(List<Policy> policies, Guarded method) { List<WorkflowPolicies> engines = Parts.of(WorkflowPolicies.class, method.site().owner().getClassLoader()); if (!engines.isEmpty()) { engines.get(0).addTo(policies, method); } else if (method.annotation(Workflow.class) != null) { throw new IncompleteRuntimeException("@Workflow on " + method.site() + " needs reknit-workflow. Add it to the dependencies", null); } }
 }

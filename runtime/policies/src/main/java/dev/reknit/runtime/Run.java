@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
@@ -33,6 +34,7 @@ public final class Run {
 
     private @Nullable Object value;
     private @Nullable Throwable failure;
+private @Nullable DurableAttempts durableAttempts;
 
     /** Those of the arguments that can be read once only; null if there is none, or the first attempt was not prepared for another. */
     private @Nullable Inputs inputs;
@@ -564,4 +566,25 @@ public final class Run {
     public String toString() {
         return "Run[" + method.site() + "]";
     }
+
+    /**
+     * Returns the recorded attempts if this call is a step of a workflow.
+     *
+     * @hidden Internal; not part of the API.
+     */
+public @Nullable DurableAttempts durableAttempts() { return durableAttempts; }
+
+    /**
+     * Makes this call a step of a workflow.
+     *
+     * @hidden Internal; not part of the API.
+     */
+public void durableAttempts(DurableAttempts step) { durableAttempts = step; }
+
+    /**
+     * Lets {@link Layer#before} supply the result, so that no inner layer and no attempt runs.
+     *
+     * @hidden Internal; not part of the API.
+     */
+public void answer(@Nullable Object result) { succeed(result); layers().skipAttempt(); }
 }

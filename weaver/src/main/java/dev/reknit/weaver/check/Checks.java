@@ -1,5 +1,7 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.Atomic;
 import dev.reknit.BackedUp;
 import dev.reknit.Bulkhead;
@@ -44,7 +46,7 @@ public final class Checks {
             Map.entry(Redundant.class, new RedundantCheck()),
             Map.entry(Replicated.class, new ReplicatedCheck()),
             Map.entry(Retry.class, new RetryCheck()),
-            Map.entry(Timeout.class, new TimeoutCheck()));
+            Map.entry(Step.class, new StepCheck()), Map.entry(Timeout.class, new TimeoutCheck()), Map.entry(Workflow.class, new WorkflowCheck()));
 
     private Checks() {}
 

@@ -22,7 +22,7 @@ final class OtherThreads {
     }
 
     /** Whether a method of the platform has other threads do something. */
-    private static boolean isForOthers(String owner, String name) {
+    static boolean isForOthers(String owner, String name) {
         return name.equals("parallelStream")
                 || (owner.startsWith("java/util/stream/") && name.equals("parallel"))
                 || (owner.equals("java/lang/Thread") && name.equals("start"))

@@ -42,7 +42,7 @@ final class Outside {
         return places;
     }
 
-    private static String place(String owner, String name) {
+    static String place(String owner, String name) {
         if ((owner.equals("java/io/File") && OF_NAME.contains(name)) || HARMLESS.contains(owner)) {
             return "";
         }

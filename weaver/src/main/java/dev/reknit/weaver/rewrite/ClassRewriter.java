@@ -1,5 +1,7 @@
 package dev.reknit.weaver.rewrite;
 
+import java.util.TreeSet;
+import dev.reknit.weaver.model.HandledCalls;
 import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
@@ -51,6 +53,10 @@ public final class ClassRewriter extends ClassVisitor {
     private final Map<String, Constant> stateGates = new LinkedHashMap<>();
     private final Map<FieldModel, Constant> redundantFields = new LinkedHashMap<>();
     private final Set<String> plainReads;
+
+/** For each workflow, the methods whose calls it cannot leave without running a handler. */
+private final Map<String, Set<String>> handled = new LinkedHashMap<>();
+
     private Function<MethodModel, @Nullable LoggingBody> loggingBodies = method -> null;
     private @Nullable Constant durable;
 
@@ -288,7 +294,8 @@ public final class ClassRewriter extends ClassVisitor {
         } else {
             WrittenGuards.write(method, body);
         }
-        Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
+        if (method.isWorkflow()) { handled.putIfAbsent(model.name(), new TreeSet<>()); body = new HandledCalls(body, Objects.requireNonNull(handled.get(model.name()))); }
+Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
         return new SplitMethod(visible, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
             @Override
             Emitter writeReplacement(MethodVisitor code) {
@@ -359,7 +366,8 @@ public final class ClassRewriter extends ClassVisitor {
         for (Constant each : allConstants()) {
             addField(access, each.field(), each.fieldDescriptor(), null);
         }
-        if (durable != null) {
+        for (Map.Entry<String, Set<String>> each : handled.entrySet()) { addField(access, Marks.PREFIX + "handled$" + each.getKey(), "Ljava/lang/String;", String.join(";", each.getValue())); }
+if (durable != null) {
             addField(access, Marks.CLASSES, "Ljava/lang/String;", durable.member());
             JournalChoice journal = plan.journal();
             if (journal != null && journal.logsEffects()) {

@@ -95,20 +95,20 @@ final class PolicyText {
     private static PolicyAnnotation guard(String name) {
         String simple = name.startsWith("dev.reknit.") ? name.substring("dev.reknit.".length()) : name;
         for (PolicyAnnotation each : PolicyAnnotation.values()) {
-            if (each.annotation().getSimpleName().equals(simple)) {
+            if (each.isConfigurable() && each.annotation().getSimpleName().equals(simple)) {
                 return each;
             }
         }
         throw new RuleException("there is no policy " + name
                 + near(
                         name,
-                        Stream.of(PolicyAnnotation.values())
+                        Stream.of(PolicyAnnotation.values()).filter(PolicyAnnotation::isConfigurable)
                                 .map(each -> each.annotation().getSimpleName()))
                 + "; allowed: " + names());
     }
 
     private static String names() {
-        return Stream.of(PolicyAnnotation.values())
+        return Stream.of(PolicyAnnotation.values()).filter(PolicyAnnotation::isConfigurable)
                 .map(each -> each.annotation().getSimpleName())
                 .collect(Collectors.joining(", "));
     }

@@ -41,7 +41,7 @@ public final class Configured {
     private static final String NAMED = "Ldev/reknit/Configured;";
 
     private static final Policies POLICIES = Policies.of(Stream.of(PolicyAnnotation.values())
-            .filter(each -> each.tier() != PolicyAnnotation.Tier.STATE)
+            .filter(each -> each.tier() != PolicyAnnotation.Tier.STATE && each.isConfigurable())
             .map(PolicyAnnotation::annotation)
             .toList());
 

@@ -1,5 +1,7 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.Atomic;
 import dev.reknit.BackedUp;
 import dev.reknit.Bulkhead;
@@ -21,6 +23,8 @@ import net.bytebuddy.jar.asm.Type;
 
 /** The annotations that the weaver acts on, in the order in which their policies surround a call. */
 public enum PolicyAnnotation {
+WORKFLOW(Workflow.class, Tier.ATTEMPTS, false, false),
+STEP(Step.class, Tier.ATTEMPTS, false, false),
     /** {@link LeaderOnly}. */
     LEADER_ONLY(LeaderOnly.class, Tier.ATTEMPTS, false, false),
     /** {@link Fallback}. */
@@ -103,4 +107,7 @@ public enum PolicyAnnotation {
     public boolean onField() {
         return onField;
     }
+
+/** Whether rules and configuration may name it. Replay depends on the steps, so only code declares those. */
+public boolean isConfigurable() { return this != WORKFLOW && this != STEP; }
 }

@@ -1,5 +1,7 @@
 package dev.reknit.weaver.select;
 
+import java.util.Map;
+import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.Classify;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
@@ -47,7 +49,7 @@ public final class Selection {
     private final Rules.ForClass rules;
     private final RuleMarks marks;
     private final Set<String> places = new TreeSet<>();
-    private final Origins origins;
+    private final Origins origins; private final List<MethodModel> steps;
     private final List<MethodPlan> methods = new ArrayList<>();
     private final List<ClassPlan.RefusedMethod> refused = new ArrayList<>();
     private final List<ClassPlan.FieldPlan> fields = new ArrayList<>();
@@ -62,7 +64,7 @@ public final class Selection {
     private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules) {
         this.type = type;
         this.index = index;
-        this.rules = rules;
+        this.rules = rules; this.steps = WorkflowMethods.of(type);
         this.origins = new Origins(type, index);
         this.marks = RuleMarks.of(type);
         this.places.addAll(marks.places());
@@ -266,7 +268,7 @@ public final class Selection {
         if (whole && !acting.isEmpty()) {
             warnOfCallerQuestions(method, acting.get(0));
             methods.add(plan(method, acting));
-        } else if (!whole && promisesMore(new MethodPlan(method, applied)) && hasBody(method)) {
+        } else if (!whole && (promisesMore(new MethodPlan(method, applied)) || steps.contains(method)) && hasBody(method)) {
             refused.add(Durability.refused(type, method, errors(before)));
         }
     }
@@ -409,7 +411,8 @@ public final class Selection {
                 : MethodPlan.effective(applied);
     }
 
-    private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) {
+    private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) { if (WorkflowMethods.isReplayed(method) && !origins.isOn(method, guard)) { return null; // Policies of the class do not apply to a replayed body.
+} if (guard == PolicyAnnotation.STEP && !origins.isOn(method, guard)) { for (MethodModel each : steps) { if (WorkflowMethods.undoes(method, each)) { return applied(guard, new AnnotationModel(guard.descriptor(), Map.of()), Applied.Source.METHOD); } } }
         if (guard.tier() == PolicyAnnotation.Tier.QUALIFIER) {
             Applied qualifier = origins.findQualifier(guard, method);
             return qualifier == null ? null : marks.read(method, qualifier);

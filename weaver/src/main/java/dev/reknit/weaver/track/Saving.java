@@ -1,5 +1,6 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
@@ -104,4 +105,7 @@ final class Saving {
         return new Outdated(index, type, passed)
                 .find(known != null && known.classes() != null, AllowedClasses.of(type, methods, index, subtypes));
     }
+
+/** Makes the arguments and results of the workflows and steps of a class saveable. */
+void addRecorded(ClassModel type, OwnedTypes tracked) { List<MethodModel> methods = WorkflowMethods.of(type); if (!methods.isEmpty()) { StateTypes values = StateTypes.ofCalls(methods, index); tracked.add(values); types.add(values); } }
 }

@@ -1,18 +1,222 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.RefusedCallException;
+import dev.reknit.Workflow;
+import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.Stores;
 
+/**
+ * The engines of an environment, one for each store. A woven call arrives from {@link WorkflowLayers}; {@code Served}
+ * begins its run, {@code Execution} replays and extends the history, and {@code StepCall} handles each step. Thread-safe.
+ */
 public final class Engines {
-    public static Registration register(Object receiver) { throw new UnsupportedOperationException(); }
-    public static boolean hasWorkflows(Class<?> type) { throw new UnsupportedOperationException(); }
-    public static WorkflowRun start(Workflows.Call call) { throw new UnsupportedOperationException(); }
-    public static void sleep(Duration duration) {}
-    public static String stepKey() { throw new UnsupportedOperationException(); }
-    public static Optional<WorkflowRun> find(String name, Object key) { throw new UnsupportedOperationException(); }
-    public static boolean inBody() { return false; }
-    public static Map<String, RunStore> stores() { return Map.of(); }
+    /** Collects the run that the argument of {@link #start} begins. */
+    private static final ThreadLocal<@Nullable List<WorkflowRun>> STARTED = new ThreadLocal<>();
+
+    private final Environment environment;
+    private final Map<String, Engine> engines = new ConcurrentHashMap<>();
+    private boolean closesWithStores;
+
+    private Engines(Environment environment) {
+        this.environment = environment;
+    }
+
+    private static Engines current() {
+        return Environment.current().part(Engines.class, Engines::new);
+    }
+
+    /** Registers the receiver of workflows: an object, or a class for static methods. */
+    public static Registration register(Object receiver) {
+        Class<?> type = receiver instanceof Class<?> given ? given : receiver.getClass();
+        List<Method> methods = workflows(type).filter(each -> receiver != type || Modifier.isStatic(each.getModifiers())).toList();
+        if (methods.isEmpty()) {
+            throw new IllegalArgumentException(type.getName() + " has no @Workflow method to serve. Pass an object that has one, or a class with a static one");
+        }
+        return current().register(receiver, methods);
+    }
+
+    private synchronized Registration register(Object receiver, List<Method> methods) {
+        Map<String, Served> all = new LinkedHashMap<>();
+        for (Method method : methods) {
+            if (!Declared.of(method).isWoven()) {
+                throw new IllegalStateException(method + " is not woven, so its runs would not be recorded. Weave it with Reknit's build plugin, or start with its agent");
+            }
+            Operation operation = Operation.of(method);
+            Engine engine = engine(operation.workflow().store(), operation.values.loader);
+            Served other = all.getOrDefault(operation.versionedName(), engine.served.get(operation.versionedName()));
+            if (other != null && (other.receiver != receiver || !other.operation.method.equals(method))) {
+                throw new IllegalStateException("The workflow " + operation.versionedName() + " is already served by " + other.operation.method + ". Serve one receiver, or choose another name or version");
+            }
+            all.put(operation.versionedName(), other != null ? other : new Served(engine, operation, receiver));
+        }
+        all.forEach((name, each) -> each.engine.served.put(name, each));
+        return new Registration(List.copyOf(all.values()));
+    }
+
+    /** Returns whether a class declares or inherits a workflow. */
+    public static boolean hasWorkflows(Class<?> type) {
+        return workflows(type).findAny().isPresent();
+    }
+
+    private static Stream<Method> workflows(Class<?> type) {
+        Set<List<Object>> seen = new HashSet<>();
+        Stream<Method> declared = Stream.<Class<?>>iterate(type, each -> each != null && each != Object.class, Class::getSuperclass).flatMap(each -> Stream.of(each.getDeclaredMethods()));
+        return Stream.concat(declared, Stream.of(type.getMethods()).filter(Method::isDefault))
+                .filter(each -> !each.isSynthetic() && !Modifier.isAbstract(each.getModifiers()) && !each.getName().startsWith("reknit$"))
+                .filter(each -> Declared.of(each).annotation(Workflow.class) != null)
+                .filter(each -> seen.add(List.of(each.getName(), List.of(each.getParameterTypes()))));
+    }
+
+    private Engine engine(String name, @Nullable ClassLoader loader) {
+        Engine engine = engines.get(name);
+        if (engine == null) {
+            engine = new Engine(name, open(name, loader), environment);
+            engines.put(name, engine);
+        }
+        return engine;
+    }
+
+    private RunStore open(String name, @Nullable ClassLoader loader) {
+        Stores stores = Stores.of(environment);
+        if (!closesWithStores) {
+            closesWithStores = true;
+            stores.drainFirst(this::close);
+        }
+        if (stores.replicated(name, loader) == null && stores.shared(name, loader) == null) {
+            stores.named(name, loader);
+            return new FolderRunStore(name);
+        }
+        for (RunStoreProvider each : ServiceLoader.load(RunStoreProvider.class, Engines.class.getClassLoader())) {
+            RunStore store = each.open(name);
+            if (store != null) {
+                return store;
+            }
+        }
+        throw new IllegalStateException("The store " + name + " cannot hold workflows. Use a folder, an unshared database or shared PostgreSQL");
+    }
+
+    private synchronized void close() {
+        try {
+            engines.values().forEach(Engine::close);
+        } finally {
+            engines.clear();
+        }
+    }
+
+    static @Nullable Object call(Operation workflow, @Nullable Object self, @Nullable Object[] arguments) {
+        Engine engine = current().engines.get(workflow.workflow().store());
+        Served served = engine == null ? null : engine.served.get(workflow.versionedName());
+        if (served == null || (self != null && self != served.receiver) || !served.operation.method.equals(workflow.method)) {
+            throw new RefusedCallException(workflow.name() + " is called on a receiver that is not served, so its run could not resume. Pass the receiver to Workflows.serve first");
+        }
+        if (inBody()) {
+            throw new RefusedCallException(workflow.name() + " is called by the body of a workflow. Use Workflows.start in a step");
+        }
+        List<WorkflowRun> started = STARTED.get();
+        if (started == null) {
+            if (UndoLog.current() != null || inTransaction()) {
+                throw new RefusedCallException(workflow.name() + " is called in a transaction, which cannot roll back its steps. Use Workflows.start");
+            }
+            return served.begin(arguments, true).await(Long.MAX_VALUE, true);
+        }
+        if (!started.isEmpty()) {
+            throw new RefusedCallException("Workflows.start has already started a run. Call it once for each");
+        }
+        if (!inOwnTransaction() && (UndoLog.current() != null || inTransaction())) {
+            throw new RefusedCallException("The start of " + workflow.name() + " cannot commit with the surrounding call. Use an @Atomic method, or a transaction of an AtomicDataSource");
+        }
+        started.add(served.begin(arguments, false));
+        served.engine.wake();
+        return Failures.zero(workflow.method.getReturnType());
+    }
+
+    static boolean inTransaction() {
+        return inOwnTransaction() || Hooks.IN_TRANSACTION.stream().anyMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    private static boolean inOwnTransaction() {
+        return AtomicUnit.current() != null || Deciders.of(Environment.current()).current() != null;
+    }
+
+    /** Implements {@link Workflows#start}. */
+    public static WorkflowRun start(Workflows.Call call) {
+        if (inBody()) {
+            throw new RefusedCallException("Workflows.start is called by the body of a workflow, so each replay would repeat it. Call it in a step");
+        }
+        List<WorkflowRun> outer = STARTED.get();
+        List<WorkflowRun> started = new ArrayList<>(1);
+        STARTED.set(started);
+        try {
+            call.run();
+        } catch (Exception failure) {
+            throw Engines.<RuntimeException>rethrow(failure);
+        } finally {
+            STARTED.set(outer);
+        }
+        if (started.isEmpty()) {
+            throw new IllegalArgumentException("Workflows.start has started nothing. Pass a call of a woven @Workflow method");
+        }
+        return started.get(0);
+    }
+
+    /** Implements {@link Workflows#sleep}. */
+    public static void sleep(Duration duration) {
+        Execution execution = Execution.current();
+        if (execution == null) {
+            throw new IllegalStateException("Workflows.sleep is called outside of a workflow's body. Call it in a @Workflow method, between steps");
+        }
+        execution.sleep(duration);
+    }
+
+    /** Implements {@link Workflows#stepKey}. */
+    public static String stepKey() {
+        return StepCall.currentKey();
+    }
+
+    /** Implements {@link Workflows#find}. */
+    public static Optional<WorkflowRun> find(String name, Object key) {
+        Served served = current().engines.values().stream().flatMap(each -> each.served.values().stream())
+                .filter(each -> each.operation.name().equals(name)).findAny()
+                .orElseThrow(() -> new IllegalArgumentException("No workflow " + name + " is served. Use its name, by default Class.method, after Workflows.serve"));
+        return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key))).map(run -> new RunHandle(served, run, null));
+    }
+
+    /** Returns whether a step that this thread calls now is recorded. */
+    public static boolean inBody() {
+        return Execution.current() != null;
+    }
+
+    /** Returns the open stores by name. */
+    public static Map<String, RunStore> stores() {
+        Map<String, RunStore> stores = new TreeMap<>();
+        current().engines.forEach((name, engine) -> stores.put(name, engine.store));
+        return stores;
+    }
+
+    @SuppressWarnings("unchecked") // The workflow method declares it.
+    static <T extends Throwable> T rethrow(Throwable failure) throws T {
+        throw (T) failure;
+    }
 }

@@ -1,8 +1,26 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.Workflows;
+import java.util.List;
 
+/** The workflows of one receiver. They can be called at once, but run in the background only when resumed. */
 public final class Registration implements Workflows.Serving {
-    public void resume() {}
-    @Override public void close() {}
+    private final List<Served> workflows;
+
+    Registration(List<Served> workflows) {
+        this.workflows = workflows;
+    }
+
+    /** Lets the engine claim their runs. */
+    public void resume() {
+        for (Served each : workflows) {
+            each.resumed = true;
+            each.engine.wake();
+        }
+    }
+
+    @Override
+    public void close() {
+        Engine.drain(workflows);
+    }
 }

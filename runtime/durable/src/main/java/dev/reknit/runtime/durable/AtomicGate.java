@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicCalls;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -76,7 +77,8 @@ public final class AtomicGate {
      * @throws dev.reknit.FaultToleranceException as {@link CheckpointGate#open(Object, Object[], dev.reknit.runtime.state.HeldLocks)}; the body must not run
      */
     public AtomicCall open(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        AtomicUnit around = AtomicUnit.current();
+        WorkflowBody.refuse(gate);
+AtomicUnit around = AtomicUnit.current();
         if (around == null) {
             around = TransactionUnit.begin(gate, calls().meters());
         }

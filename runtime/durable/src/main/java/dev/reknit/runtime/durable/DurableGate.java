@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable;
 
+import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
 import dev.reknit.runtime.durable.lifecycle.DurableClass;
@@ -98,7 +99,7 @@ public final class DurableGate {
     public void constructed(Object self) {
         Class<?> of = self.getClass();
         if (of == lookup.lookupClass()) {
-            Durables.of(Environment.current()).constructed(self, type());
+            Durables.of(Environment.current()).constructed(self, self instanceof StoreChoice choice ? type().in(choice.store()) : type());
             return;
         }
         switch (heirs.get(of)) {

@@ -85,7 +85,8 @@ public final class JournalGate {
                 || owner.journal() == CurrentCall.ofThread().journal()) {
             return open(self);
         }
-        return CommandCall.ordered(
+        WorkflowBody.refuse(gate);
+return CommandCall.ordered(
                 gate.open(null, null),
                 ordered.begin(self, method(owner.journal().methods())));
     }
@@ -103,7 +104,8 @@ public final class JournalGate {
     }
 
     private JournaledCall open(Object self, boolean waits) {
-        UndoLog around = UndoLog.current();
+        WorkflowBody.refuse(gate);
+UndoLog around = UndoLog.current();
         if (around != null && isWritten(self, around)) {
             around.beforeRepeatable();
         }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.retry;
 
+import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
@@ -69,7 +70,9 @@ final class RetryLayer implements Layer {
     }
 
     private long decide() throws Throwable {
-        attempts++;
+        DurableAttempts step = run.durableAttempts();
+if (step != null && step.isOver()) { count(run.failure() == null ? End.VALUE : End.NOT_RETRYABLE); return PASS; }
+attempts = (step == null ? attempts : step.failed()) + 1;
         if (policy.wasGivenUpWithin(run)) {
             ended(End.NOT_RETRYABLE);
             policy.givesUp(run);
@@ -120,6 +123,7 @@ final class RetryLayer implements Layer {
         if (run.wants(AttemptFailed.class)) {
             run.publish(new AttemptFailed(run.method().site(), attempts, most < 0 ? 0 : most + 1, wait, run.failure()));
         }
+if (step != null) { step.retryAfter(wait, run.failure()); return 0; }
         return wait;
     }
 
@@ -137,7 +141,8 @@ final class RetryLayer implements Layer {
     }
 
     /** Why a retry after a wait would begin too late; null if it would not. */
-    private @Nullable String tooLate(long wait) {
+    private @Nullable String tooLate(long wait) { DurableAttempts step = run.durableAttempts();
+if (step != null) { return policy.timesCalls() && wait > policy.settings().maxDurationNanos() - step.elapsedNanos() ? "maxDuration would be exceeded" : null; }
         long all = Deadline.remainingNanos(run.environment());
         long own = limit.begin();
         if (wait > own) {

@@ -160,4 +160,7 @@ public final class CheckpointGate {
             return Optional.empty();
         }
     }
+
+/** Names the method for messages. */
+public String describe() { return site().toString(); }
 }

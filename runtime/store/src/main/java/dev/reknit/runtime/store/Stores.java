@@ -504,4 +504,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             Environment.current().publish(code.at(where, e));
         }
     }
+
+    /**
+     * Adds a task that precedes all others when the stores close or the JVM exits.
+     *
+     * @hidden Internal; not part of the API.
+     */
+public synchronized void drainFirst(Runnable task) { beforeClosing.add(0, task); atEnd.add(0, task); }
 }

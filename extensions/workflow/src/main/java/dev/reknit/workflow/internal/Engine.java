@@ -1,0 +1,194 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.runtime.Environment;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.SystemTime;
+import java.util.concurrent.locks.LockSupport;
+
+/** The background work for one store: claims due runs for a bounded pool, and purges expired ones. Thread-safe. */
+final class Engine {
+    static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private static final int WORKERS = 32;
+    private static final int PURGE_BATCH = 500;
+    private static final long UPKEEP_MILLIS = 10_000;
+    private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    final Environment environment;
+    final RunStore store;
+    final Map<String, Served> served = new ConcurrentHashMap<>();
+    private final String name;
+    private final Monitoring monitoring;
+    private final Semaphore idle = new Semaphore(WORKERS);
+    private final Semaphore wakeups = new Semaphore(0);
+    private final ThreadPoolExecutor workers;
+    private final Thread poller;
+    private final Map<CountDownLatch, UUID> watchers = new ConcurrentHashMap<>();
+
+    /** Runs that this process owns without executing them, because the store failed. */
+    private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
+
+    private volatile boolean closed;
+    private long nextUpkeep;
+
+    Engine(String name, RunStore store, Environment environment) {
+        this.name = name;
+        this.store = store;
+        this.environment = environment;
+        monitoring = new Monitoring(name, store, environment);
+        workers = new ThreadPoolExecutor(WORKERS, WORKERS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> thread("worker", task));
+        workers.allowCoreThreadTimeOut(true);
+        poller = thread("poller", this::poll);
+        poller.start();
+    }
+
+    private Thread thread(String role, Runnable task) {
+        return Daemons.create("reknit-workflow-" + role, () -> {
+            Environment.Binding binding = environment == Environment.system() ? () -> {} : environment.bind();
+            try (binding) {
+                task.run();
+            }
+        });
+    }
+
+    private void poll() {
+        while (!closed) {
+            try {
+                boolean unused = wakeups.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
+                wakeups.drainPermits();
+                if (!closed) {
+                    unreleased.forEach(this::release);
+                    claim();
+                    upkeep();
+                }
+            } catch (InterruptedException | RuntimeException | Error failure) {
+                report(failure);
+            }
+        }
+    }
+
+    private void claim() {
+        Map<String, Served> ready = new HashMap<>(served);
+        ready.values().removeIf(each -> !each.resumed || each.isStopping());
+        if (ready.isEmpty() || idle.availablePermits() == 0) {
+            return;
+        }
+        for (StoredRun run : store.claim(ready.keySet(), idle.availablePermits())) {
+            Served workflow = Objects.requireNonNull(ready.get(run.workflow()));
+            idle.acquireUninterruptibly();
+            workers.execute(() -> {
+                try {
+                    Thread.currentThread().setContextClassLoader(workflow.operation.values.loader);
+                    workflow.execute(run, null, true);
+                } finally {
+                    idle.release();
+                    wake();
+                }
+            });
+        }
+    }
+
+    private void upkeep() {
+        if (store.now() >= nextUpkeep && !served.isEmpty() && store.purge(PURGE_BATCH) < PURGE_BATCH) {
+            monitoring.refresh(nextUpkeep == 0 ? any -> true : served::containsKey);
+            nextUpkeep = store.now() + UPKEEP_MILLIS;
+        } else if (store.now() >= nextUpkeep && !served.isEmpty()) {
+            wake();
+        }
+    }
+
+    void wake() {
+        wakeups.release();
+    }
+
+    void release(StoredRun run, Halt halt) {
+        try {
+            StoredRun current = halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
+            if (current != null && current.isActive()) { // An end whose answer was lost must stay.
+                store.release(run, halt.state, halt.due, halt.reason, null);
+            }
+            unreleased.remove(run);
+        } catch (FencedException taken) {
+            unreleased.remove(run);
+        } catch (RuntimeException failure) {
+            releaseLater(run, halt);
+            report(failure);
+        }
+    }
+
+    void releaseLater(StoredRun run, Halt halt) {
+        unreleased.put(run, halt);
+    }
+
+    void report(Throwable failure) {
+        if (!closed && !(failure instanceof FencedException)) {
+            environment.publish(WorkflowCode.WORKFLOW_STORE_FAILED.with(name, failure), failure);
+        }
+    }
+
+    /** Sleeps for some or all of a time, so that the caller notices a cancellation or shutdown. */
+    void sleep(long millis) throws InterruptedException {
+        long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis));
+        environment.clock().sleep(environment.clock() == SystemTime.INSTANCE ? Math.min(nanos, POLL_NANOS) : nanos);
+    }
+
+    /** Returns a latch that opens when an execution of the run ends in this process. */
+    CountDownLatch watch(StoredRun run) {
+        CountDownLatch latch = new CountDownLatch(1);
+        watchers.put(latch, run.id());
+        return latch;
+    }
+
+    void unwatch(CountDownLatch latch) {
+        watchers.remove(latch);
+    }
+
+    void signal(StoredRun run) {
+        watchers.forEach((latch, id) -> {
+            if (id.equals(run.id())) {
+                latch.countDown();
+            }
+        });
+    }
+
+    /** Stops serving some workflows, and waits for their steps in progress. */
+    static void drain(List<Served> workflows) {
+        workflows.forEach(each -> each.closed = true);
+        awaitShutdown(() -> workflows.stream().allMatch(each -> each.executions.get() == 0));
+        workflows.forEach(each -> each.engine.served.values().remove(each));
+    }
+
+    private static void awaitShutdown(BooleanSupplier done) {
+        long began = System.nanoTime();
+        while (!done.getAsBoolean() && System.nanoTime() - began < DRAIN_NANOS && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    void close() {
+        closed = true;
+        wake();
+        List<Served> all = List.copyOf(served.values());
+        all.forEach(each -> each.closed = true);
+        awaitShutdown(() -> !poller.isAlive() && idle.availablePermits() == WORKERS && all.stream().allMatch(each -> each.executions.get() == 0));
+        workers.shutdown();
+        monitoring.close();
+        store.close();
+    }
+}

@@ -1,0 +1,123 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.Checkpointed;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.runtime.encoding.Saveable;
+import java.lang.reflect.Array;
+
+/**
+ * A hash of arguments that is the same in every process, whatever the order of sets and maps. Objects that are not data,
+ * such as services, do not count.
+ *
+ * @param classes a hash of the names of the application's classes among them
+ * @param fields a hash of the names of their fields
+ */
+record Fingerprint(long value, int classes, int fields) {
+    static final int BYTES = 16;
+
+    private static final int MAX_DEPTH = 32;
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return Failures.fields(type);
+        }
+    };
+
+    static Fingerprint of(@Nullable Object[] arguments) {
+        Walk walk = new Walk();
+        return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());
+    }
+
+    /** Compares with the fingerprint at the start of a payload, unless the classes have changed their fields. */
+    boolean matches(byte[] payload) {
+        ByteBuffer stored = ByteBuffer.wrap(payload);
+        return stored.getLong() == value || (stored.getInt() == classes && stored.getInt() != fields);
+    }
+
+    byte[] followedBy(byte[] rest) {
+        return ByteBuffer.allocate(BYTES + rest.length).putLong(value).putInt(classes).putInt(fields).put(rest).array();
+    }
+
+    private static long mix(long hash, long next) {
+        long mixed = (hash + 1) * 0x9E3779B97F4A7C15L + next;
+        mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
+        return mixed ^ (mixed >>> 27);
+    }
+
+    private static long text(String text) {
+        return text.chars().asLongStream().reduce(1, Fingerprint::mix);
+    }
+
+    private static final class Walk {
+        final Map<String, Integer> classes = new HashMap<>();
+
+        /** By depth, so that the hash of a cycle does not depend on where it was entered first. */
+        private final Map<Object, long[]> known = new IdentityHashMap<>();
+
+        long hash(@Nullable Object value, int depth) {
+            if (value == null || depth == MAX_DEPTH) {
+                return 0;
+            } else if (value instanceof Enum<?> constant) {
+                return text(constant.name());
+            } else if (value instanceof java.util.Date date) {
+                return date.getTime();
+            } else if (isText(value)) {
+                return text(value.toString());
+            }
+            long[] hashes = known.computeIfAbsent(value, any -> new long[MAX_DEPTH]);
+            if (hashes[depth] == 0) {
+                hashes[depth] = mix(2, ofParts(value, depth + 1));
+            }
+            return hashes[depth];
+        }
+
+        private static boolean isText(Object value) {
+            String name = value.getClass().getName();
+            return value instanceof Path || (name.startsWith("java.") && (value instanceof Comparable<?> || value instanceof Number
+                    || value instanceof Locale || value instanceof java.util.Currency || value instanceof java.util.BitSet
+                    || name.startsWith("java.time.") || (name.startsWith("java.util.Optional") && !(value instanceof Optional<?>))));
+        }
+
+        private long ofParts(Object value, int depth) {
+            Class<?> type = value.getClass();
+            if (value instanceof Optional<?> optional) {
+                return hash(optional.orElse(null), depth);
+            } else if (value instanceof Map<?, ?> map) {
+                return map.entrySet().stream().mapToLong(each -> mix(hash(each.getKey(), depth), hash(each.getValue(), depth))).sum();
+            } else if (value instanceof Collection<?> all) {
+                var hashes = all.stream().mapToLong(each -> hash(each, depth));
+                return all instanceof List<?> || all instanceof Deque<?> ? hashes.reduce(1, Fingerprint::mix) : hashes.sum();
+            } else if (type.isArray()) {
+                return IntStream.range(0, Array.getLength(value)).mapToLong(i -> hash(Array.get(value, i), depth)).reduce(1, Fingerprint::mix);
+            }
+            return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class)) ? ofFields(value, depth) : 0;
+        }
+
+        private long ofFields(Object value, int depth) {
+            long sum = 0;
+            int names = 0;
+            for (Field each : FIELDS.get(value.getClass())) {
+                names += each.getName().hashCode();
+                try {
+                    sum += mix(each.getName().hashCode(), hash(each.get(value), depth));
+                } catch (IllegalAccessException impossible) {
+                    throw new AssertionError(impossible);
+                }
+            }
+            classes.put(value.getClass().getName(), names);
+            return sum;
+        }
+    }
+}

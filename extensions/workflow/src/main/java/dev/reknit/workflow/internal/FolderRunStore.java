@@ -1,0 +1,300 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.workflow.RunState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.time.Clock;
+
+/**
+ * Holds runs in a few durable objects of a store that one process owns. Queues in memory say when to look at a run. They
+ * may have stale entries, so each is checked under the lock of its shard.
+ */
+public final class FolderRunStore implements RunStore {
+    private static final int SHARDS = 16;
+    private static final String ENDED = "";
+    private static final Comparator<StoredRun> BY_KEY = Comparator.comparing(StoredRun::name).thenComparing(StoredRun::key);
+    private static final Comparator<StoredRun> BY_DUE = Comparator.comparingLong(StoredRun::due).thenComparing(StoredRun::id).thenComparingLong(StoredRun::epoch);
+
+    private final UUID session = UUID.randomUUID();
+    private final Clock clock = Environment.current().clock();
+    private final List<RunShard> shards = new ArrayList<>();
+
+    /** Unowned runs by workflow, and the ended ones. */
+    private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
+
+    private volatile boolean paused;
+
+    /** Recovers the runs of a named store. */
+    public FolderRunStore(String store) {
+        try {
+            for (int i = 0; i < SHARDS; i++) {
+                shards.add(new RunShard(store, i));
+            }
+            forEach(this::enqueue);
+            paused = shards.get(0).isPaused();
+        } catch (RuntimeException failure) {
+            close();
+            throw failure;
+        }
+    }
+
+    private static String id(String name, String key) {
+        return name.length() + ":" + name + key;
+    }
+
+    private static String id(StoredRun run) {
+        return id(run.name(), run.key());
+    }
+
+    private RunShard shard(String key) {
+        return shards.get(Math.floorMod(key.hashCode(), SHARDS));
+    }
+
+    private void forEach(Consumer<StoredRun> action) {
+        for (RunShard each : shards) {
+            List<StoredRun> runs = new ArrayList<>();
+            each.read(shard -> {
+                shard.forEach(runs::add);
+                return true;
+            });
+            runs.forEach(action);
+        }
+    }
+
+    private NavigableSet<StoredRun> queue(String name) {
+        return queues.computeIfAbsent(name, any -> new ConcurrentSkipListSet<>(BY_DUE));
+    }
+
+    private void enqueue(StoredRun run) {
+        if (run.state() != RunState.BLOCKED) {
+            queue(run.isActive() ? run.workflow() : ENDED).add(run);
+        }
+    }
+
+    private Stream<StoredRun> due(String queue, int limit) {
+        long now = now();
+        return queue(queue).stream().takeWhile(each -> each.due() <= now).limit(limit);
+    }
+
+    private StoredRun put(RunShard shard, StoredRun run, boolean owned) {
+        shard.put(id(run), run, owned ? session : null);
+        if (!owned) {
+            enqueue(run);
+        }
+        return run;
+    }
+
+    private static StoredRun changed(StoredRun run, RunState state, long due, long epoch, int claims, String reason) {
+        return new StoredRun(run.name(), run.key(), run.id(), run.version(), state, run.created(), due, run.keep(), epoch, claims, run.cancelled(), reason);
+    }
+
+    private static @Nullable StoredRun current(RunShard shard, StoredRun run) {
+        StoredRun current = shard.get(id(run));
+        return current != null && current.id().equals(run.id()) ? current : null;
+    }
+
+    private StoredRun owned(RunShard shard, StoredRun run) {
+        StoredRun current = current(shard, run);
+        if (current == null || current.epoch() != run.epoch() || !shard.isOwned(run, session)) {
+            throw new FencedException(run);
+        }
+        return current;
+    }
+
+    @Override
+    public long now() {
+        return clock.instant().toEpochMilli();
+    }
+
+    @Override
+    public StoredRun begin(StoredRun run, StoredRecord start) {
+        return shard(run.key()).change(shard -> {
+            StoredRun existing = shard.get(id(run));
+            if (existing != null) {
+                return existing;
+            }
+            shard.append(run.id(), RunShard.Entry.of(start));
+            return put(shard, run, run.state() == RunState.RUNNING);
+        });
+    }
+
+    @Override
+    public boolean record(StoredRun run, StoredRecord record, RunState state) {
+        return shard(run.key()).change(shard -> {
+            StoredRun current = owned(shard, run);
+            shard.append(run.id(), RunShard.Entry.of(record));
+            if (current.state() != state || current.claims() != 0) {
+                put(shard, changed(current, state, current.due(), current.epoch(), 0, ""), true);
+            }
+            return current.cancelled();
+        });
+    }
+
+    @Override
+    public void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last) {
+        shard(run.key()).change(shard -> {
+            StoredRun current = owned(shard, run);
+            if (last != null) {
+                shard.append(run.id(), RunShard.Entry.of(last));
+            }
+            long next = state == RunState.WAITING && current.cancelled() ? now() : due;
+            return put(shard, changed(current, state, next, current.epoch(), 0, reason), false);
+        });
+    }
+
+    @Override
+    public List<StoredRun> claim(Set<String> workflows, int limit) {
+        List<StoredRun> claimed = new ArrayList<>();
+        while (!paused && claimed.size() < limit) {
+            StoredRun next = workflows.stream().flatMap(each -> due(each, 1).toList().stream()).min(BY_DUE).orElse(null);
+            if (next == null) {
+                break;
+            }
+            queue(next.workflow()).remove(next);
+            try {
+                shard(next.key()).change(shard -> take(shard, current(shard, next))).ifPresent(claimed::add);
+            } catch (RuntimeException failure) {
+                enqueue(next);
+                if (claimed.isEmpty()) {
+                    throw failure;
+                }
+                break;
+            }
+        }
+        return claimed;
+    }
+
+    @Override
+    public @Nullable StoredRun claim(String name, String key) {
+        return paused ? null : shard(key).change(shard -> take(shard, shard.get(id(name, key)))).orElse(null);
+    }
+
+    private Optional<StoredRun> take(RunShard shard, @Nullable StoredRun run) {
+        if (run == null || !run.isActive() || shard.isOwned(run, session)) {
+            return Optional.empty();
+        }
+        if (run.due() > now()) {
+            enqueue(run); // The clock may have gone back.
+            return Optional.empty();
+        }
+        RunState state = run.state() == RunState.WAITING ? RunState.RUNNING : run.state();
+        return Optional.of(put(shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, run.reason()), true));
+    }
+
+    @Override
+    public @Nullable StoredRun find(String name, String key) {
+        return shard(key).read(shard -> Optional.ofNullable(shard.get(id(name, key)))).orElse(null);
+    }
+
+    @Override
+    public List<StoredRecord> history(StoredRun run) {
+        List<StoredRecord> history = new ArrayList<>();
+        shard(run.key()).read(shard -> history.addAll(shard.history(run)));
+        return history;
+    }
+
+    @Override
+    public List<StoredRun> list(@Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
+        NavigableSet<StoredRun> page = new TreeSet<>(BY_KEY);
+        forEach(run -> {
+            int order = run.name().equals(afterName) ? run.key().compareTo(afterKey) : run.name().compareTo(afterName);
+            if (order > 0 && (name == null || name.equals(run.name())) && (state == null || state == run.state())) {
+                page.add(run);
+                if (page.size() > limit) {
+                    page.pollLast();
+                }
+            }
+        });
+        return List.copyOf(page);
+    }
+
+    @Override
+    public List<Count> counts() {
+        Map<String, Count> counts = new TreeMap<>();
+        forEach(run -> counts.merge(run.workflow() + run.state(), new Count(run.name(), run.version(), run.state(), 1, run.due()),
+                (sum, one) -> new Count(sum.name(), sum.version(), sum.state(), sum.runs() + 1, Math.min(sum.oldestDue(), one.oldestDue()))));
+        return List.copyOf(counts.values());
+    }
+
+    @Override
+    public boolean cancel(StoredRun expected) {
+        return shard(expected.key()).change(shard -> {
+            StoredRun run = current(shard, expected);
+            if (run == null || run.state().hasEnded()) {
+                return false;
+            }
+            long due = run.state() == RunState.WAITING ? now() : run.due();
+            put(shard, new StoredRun(run.name(), run.key(), run.id(), run.version(), run.state(), run.created(), due, run.keep(), run.epoch(), run.claims(), true, run.reason()), shard.isOwned(run, session));
+            return true;
+        });
+    }
+
+    @Override
+    public boolean reset(StoredRun expected, RunState state, long due, String reason, int records) {
+        return shard(expected.key()).change(shard -> {
+            StoredRun run = current(shard, expected);
+            if (run == null || run.epoch() != expected.epoch() || run.state() != expected.state()) {
+                return false;
+            }
+            shard.truncate(run.id(), records);
+            put(shard, changed(run, state, due, run.epoch() + 1, 0, reason), false);
+            return true;
+        });
+    }
+
+    @Override
+    public boolean delete(StoredRun run) {
+        return shard(run.key()).change(shard -> remove(shard, run, Long.MAX_VALUE));
+    }
+
+    private static boolean remove(RunShard shard, StoredRun expected, long dueBy) {
+        StoredRun run = current(shard, expected);
+        if (run == null || !run.state().hasEnded() || run.due() > dueBy) {
+            return false;
+        }
+        shard.remove(id(run), run.id());
+        return true;
+    }
+
+    @Override
+    public int purge(int limit) {
+        int purged = 0;
+        for (var batch : due(ENDED, limit).collect(Collectors.groupingBy(each -> shard(each.key()))).entrySet()) {
+            purged += batch.getKey().change(shard -> batch.getValue().stream().mapToInt(each -> remove(shard, each, each.due()) ? 1 : 0).sum());
+            batch.getValue().forEach(queue(ENDED)::remove);
+        }
+        return purged;
+    }
+
+    @Override
+    public synchronized void setPaused(boolean value) {
+        shards.get(0).setPaused(value);
+        paused = value;
+    }
+
+    @Override
+    public boolean isPaused() {
+        return paused;
+    }
+
+    @Override
+    public void close() {
+        shards.forEach(Checkpoints::release);
+    }
+}

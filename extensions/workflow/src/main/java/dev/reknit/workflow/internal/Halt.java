@@ -1,0 +1,21 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.RunState;
+import org.jspecify.annotations.Nullable;
+
+/** Unwinds a body. It is never an outcome: an execution that has halted throws it again at each step. */
+final class Halt extends Error {
+    private static final long serialVersionUID = 1;
+
+    final RunState state;
+    final long due;
+    final String reason;
+
+    /** Creates one with the next state of the run. The cause, if any, is for the caller. */
+    Halt(RunState state, long due, String reason, @Nullable Throwable cause) {
+        super("the run stops here; do not catch this error", cause, false, false);
+        this.state = state;
+        this.due = due;
+        this.reason = reason;
+    }
+}

@@ -1,0 +1,173 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.Atomic;
+import dev.reknit.Journaled;
+import dev.reknit.Key;
+import dev.reknit.RefusedCallException;
+import dev.reknit.Retry;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
+import dev.reknit.runtime.Declared;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.Classify;
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.config.Durations;
+import java.time.temporal.ChronoUnit;
+
+/** A workflow or step method, with the values of its annotations. Thread-safe. */
+final class Operation {
+    private static final ClassValue<Map<Method, Operation>> KNOWN = new ClassValue<>() {
+        @Override
+        protected Map<Method, Operation> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
+
+    final Method method;
+    final Values values;
+    final boolean atomic;
+    final @Nullable Method undo;
+    final AtomicBoolean warned = new AtomicBoolean();
+    private final @Nullable Workflow workflow;
+    private final @Nullable Step step;
+    private final int keyIndex;
+    private final MethodHandle handle;
+
+    private Operation(Method method) {
+        Declared declared = Declared.of(method);
+        this.method = method;
+        workflow = declared.annotation(Workflow.class);
+        step = declared.annotation(Step.class);
+        atomic = declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null;
+        Retry retry = declared.annotation(Retry.class);
+        if (atomic && method.getReturnType() != void.class && ((retry != null && !retry.on().isEmpty()) || declared.annotation(Classify.class) != null)) {
+            throw new RefusedCallException(method + " commits its result, so Retry.on or @Classify cannot reject it. Throw an exception instead");
+        }
+        keyIndex = IntStream.range(0, method.getParameterCount()).filter(i -> method.getParameters()[i].isAnnotationPresent(Key.class)).findFirst().orElse(-1);
+        undo = step == null || step.undo().isEmpty() ? null : findUndo(method, step.undo());
+        handle = handle(method);
+        values = new Values(method);
+    }
+
+    static Operation of(Method method) {
+        Map<Method, Operation> known = KNOWN.get(method.getDeclaringClass());
+        Operation operation = known.get(method);
+        if (operation == null) {
+            operation = new Operation(method);
+            known.put(method, operation);
+        }
+        return operation;
+    }
+
+    private static MethodHandle handle(Method method) {
+        Class<?> owner = method.getDeclaringClass();
+        OpenPackages.share(owner);
+        Operation.class.getModule().addReads(owner.getModule());
+        try {
+            MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(owner, MethodHandles.lookup());
+            MethodHandle direct = Modifier.isStatic(method.getModifiers())
+                    ? MethodHandles.dropArguments(lookup.unreflect(method).asFixedArity(), 0, Object.class)
+                    : lookup.unreflectSpecial(method, owner).asFixedArity();
+            return direct.asSpreader(Object[].class, method.getParameterCount());
+        } catch (IllegalAccessException closed) {
+            throw new IllegalStateException(method + " is not accessible: " + OpenPackages.cure(owner), closed);
+        }
+    }
+
+    private static Method findUndo(Method step, String name) {
+        List<Class<?>> plain = List.of(step.getParameterTypes());
+        List<Class<?>> withResult = new ArrayList<>(plain);
+        withResult.add(Optional.class);
+        return Stream.of(step.getDeclaringClass().getDeclaredMethods())
+                .filter(each -> each.getName().equals(name) && !each.isBridge() && List.of(plain, withResult).contains(List.of(each.getParameterTypes())))
+                .filter(each -> Declared.of(each).annotation(Step.class) != null)
+                .max(Comparator.comparingInt(Method::getParameterCount))
+                .orElseThrow(() -> new RefusedCallException(step + " has no undo method " + name + ". Declare it in the same class, with the same parameters and @Step"));
+    }
+
+    /** Calls exactly this method, not an override, through its policies. */
+    @Nullable Object invoke(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
+        return (Object) handle.invoke(self, arguments);
+    }
+
+    boolean isWorkflow() {
+        return workflow != null;
+    }
+
+    boolean isStep() {
+        return step != null;
+    }
+
+    Workflow workflow() {
+        return Objects.requireNonNull(workflow);
+    }
+
+    String name() {
+        return workflow().name().isEmpty() ? method.getDeclaringClass().getSimpleName() + "." + method.getName() : workflow().name();
+    }
+
+    /** Matches {@link StoredRun#workflow}. */
+    String versionedName() {
+        return name() + "#" + workflow().version();
+    }
+
+    String stepName() {
+        return step == null || step.name().isEmpty() ? method.getName() : step.name();
+    }
+
+    long keepMillis() {
+        return Math.min(Durations.parse(workflow().keep(), ChronoUnit.MILLIS, "keep"), Execution.FOREVER_MILLIS);
+    }
+
+    String key(@Nullable Object[] arguments) {
+        return keyIndex < 0 ? UUID.randomUUID().toString() : keyText(name(), arguments[keyIndex]);
+    }
+
+    static String keyText(String workflow, @Nullable Object key) {
+        if (key instanceof Enum<?> constant) {
+            return constant.name();
+        }
+        if (key instanceof String || key instanceof Number || key instanceof UUID || key instanceof Character) {
+            return key.toString();
+        }
+        throw new IllegalArgumentException("The @Key of " + workflow + " is " + (key == null ? "null" : "a " + key.getClass().getName()) + ". Pass a string, a number, a UUID or an enum constant");
+    }
+
+    /** Returns whether this workflow's body has called a method directly, and no handler of it would see an error. */
+    boolean canUnwind(Class<?> owner, String called) {
+        if (isStep()) {
+            return true;
+        }
+        try {
+            Field handled = method.getDeclaringClass().getDeclaredField("reknit$handled$" + method.getName());
+            handled.setAccessible(true);
+            if (List.of(String.valueOf(handled.get(null)).split(";")).contains(called)) {
+                return false;
+            }
+        } catch (ReflectiveOperationException notAnalyzed) {
+            return false;
+        }
+        String body = "reknit$" + method.getName();
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).walk(frames -> frames
+                .takeWhile(each -> each.getDeclaringClass() != method.getDeclaringClass() || !each.getMethodName().equals(body))
+                .reduce((inner, outer) -> outer)
+                .filter(each -> each.getMethodName().equals(called) && owner.isAssignableFrom(each.getDeclaringClass()))
+                .isPresent());
+    }
+}

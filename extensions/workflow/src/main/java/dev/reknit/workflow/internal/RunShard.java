@@ -1,0 +1,122 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import dev.reknit.Journaled;
+import dev.reknit.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.JournalMode;
+import dev.reknit.runtime.internal.StoreChoice;
+import java.nio.charset.StandardCharsets;
+
+/** A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and {@link #read}. */
+@Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)
+final class RunShard implements StoreChoice {
+    @Key
+    private final int number;
+
+    private final transient String store;
+    private final Map<String, StoredRun> runs = new HashMap<>();
+    private final Map<UUID, List<Entry>> records = new HashMap<>();
+
+    /** The session of the store that owns each run. That of an earlier process owns nothing. */
+    private final Map<UUID, UUID> owners = new HashMap<>();
+
+    private boolean paused;
+
+    /** A record whose payload is immutable, so that no commit has to compare it. */
+    record Entry(int index, int position, StoredRecord.Kind kind, String name, long time, int attempt, String error, String payload) {
+        static Entry of(StoredRecord from) {
+            return new Entry(from.index(), from.position(), from.kind(), from.name(), from.time(), from.attempt(), from.error(), new String(from.payload(), StandardCharsets.ISO_8859_1));
+        }
+
+        StoredRecord toRecord() {
+            return new StoredRecord(index, position, kind, name, time, attempt, error, payload.getBytes(StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    RunShard(String store, int number) {
+        this.store = store;
+        this.number = number;
+    }
+
+    @Override
+    public String store() {
+        return store;
+    }
+
+    /** Makes changes that commit together, with the surrounding transaction if there is one. */
+    @Atomic
+    <T extends @Nullable Object> T change(Function<RunShard, T> work) {
+        return work.apply(this);
+    }
+
+    /** Reads committed state. */
+    @Checkpointed
+    <T extends @Nullable Object> T read(Function<RunShard, T> work) {
+        return work.apply(this);
+    }
+
+    @Nullable StoredRun get(String id) {
+        return runs.get(id);
+    }
+
+    void forEach(Consumer<StoredRun> action) {
+        runs.values().forEach(action);
+    }
+
+    boolean isOwned(StoredRun run, UUID session) {
+        return session.equals(owners.get(run.id()));
+    }
+
+    List<StoredRecord> history(StoredRun run) {
+        return records.getOrDefault(run.id(), List.of()).stream().map(Entry::toRecord).toList();
+    }
+
+    @Journaled
+    void put(String id, StoredRun run, @Nullable UUID owner) {
+        runs.put(id, run);
+        if (owner == null) {
+            owners.remove(run.id());
+        } else {
+            owners.put(run.id(), owner);
+        }
+    }
+
+    @Journaled
+    void append(UUID run, Entry entry) {
+        records.computeIfAbsent(run, any -> new ArrayList<>()).add(entry);
+    }
+
+    @Journaled
+    void truncate(UUID run, int length) {
+        List<Entry> entries = Objects.requireNonNull(records.get(run));
+        while (entries.size() > length) {
+            entries.remove(entries.size() - 1);
+        }
+    }
+
+    @Journaled
+    void remove(String id, UUID run) {
+        runs.remove(id);
+        records.remove(run);
+    }
+
+    @Journaled
+    void setPaused(boolean value) {
+        paused = value;
+    }
+
+    @Checkpointed
+    boolean isPaused() {
+        return paused;
+    }
+}

@@ -1,0 +1,276 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.Environment;
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.internal.DurableAttempts;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** One call of a step or undo method in a run: replays its records, or records its attempts and outcome. */
+final class StepCall implements DurableAttempts {
+    private static final ThreadLocal<@Nullable StepCall> CURRENT = new ThreadLocal<>();
+
+    private final Execution execution;
+    private final Operation operation;
+    private final @Nullable Object self;
+    private final @Nullable Object[] arguments;
+    private final List<@Nullable Object> undoArguments = new ArrayList<>();
+    private final Fingerprint fingerprint;
+    private final int position;
+
+    /** Orders atomic attempts, which a timeout or hedge may run on other threads, and the outcome. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private volatile @Nullable StoredRecord outcome;
+    private @Nullable StoredRecord staged;
+    private @Nullable Throwable original;
+    private @Nullable StepCall outer;
+    private int failed;
+    private long firstFailure;
+
+    StepCall(Execution execution, Operation operation, @Nullable Object self, @Nullable Object[] arguments) {
+        this.execution = execution;
+        this.operation = operation;
+        this.self = self;
+        this.arguments = arguments;
+        fingerprint = Fingerprint.of(arguments);
+        position = execution.nextPosition();
+        if (operation.undo != null) {
+            Arrays.stream(arguments).forEach(each -> undoArguments.add(operation.values.copy(each)));
+        }
+    }
+
+    static String currentKey() {
+        StepCall step = CURRENT.get();
+        if (step == null) {
+            throw new IllegalStateException("Workflows.stepKey() is called outside of a run's step. Call it in a @Step method that a @Workflow calls");
+        }
+        return step.execution.run.id() + "-" + Math.abs(step.position);
+    }
+
+    /** Replays the records of this call, and returns whether it still has to run. */
+    boolean begin() {
+        long due = 0;
+        StoredRecord record;
+        while ((record = execution.replay(position, operation.stepName(), fingerprint)) != null) {
+            if (record.kind() != Kind.ATTEMPT) {
+                outcome = record;
+                return false;
+            }
+            count(record);
+            due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES);
+        }
+        await(execution.skipsDelay() ? 0 : due, failed > 0 || execution.mayHaveBegunStep());
+        outer = CURRENT.get();
+        CURRENT.set(this);
+        execution.enterStep();
+        return true;
+    }
+
+    private void count(StoredRecord attempt) {
+        if (failed++ == 0) {
+            firstFailure = attempt.time();
+        }
+    }
+
+    private void await(long due, boolean mayHaveActed) {
+        execution.await(due, operation.method.getDeclaringClass(), operation.method.getName());
+        if (execution.isCancelled()) {
+            throw cancel(execution.recordCancel(mayHaveActed && !operation.atomic));
+        }
+    }
+
+    private Halt cancel(StoredRecord record) {
+        if (record.attempt() > 0) {
+            registerUndo(null);
+        }
+        return execution.cancel();
+    }
+
+    @Nullable Object attempt(Invoker body, @Nullable Object[] given) throws Exception {
+        Callable<@Nullable Object> plain = () -> {
+            try {
+                return body.invoke(self, given);
+            } catch (Throwable failure) {
+                throw Engines.<RuntimeException>rethrow(failure);
+            }
+        };
+        StepCall before = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return operation.atomic ? atomically(plain) : hooked(plain);
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+
+    private @Nullable Object hooked(Callable<@Nullable Object> attempt) throws Exception {
+        Callable<@Nullable Object> wrapped = attempt;
+        for (Hooks.Around each : Hooks.AROUND) {
+            Callable<@Nullable Object> inner = wrapped;
+            wrapped = () -> each.around(self, operation.method, inner);
+        }
+        return wrapped.call();
+    }
+
+    private @Nullable Object atomically(Callable<@Nullable Object> body) throws Exception {
+        StepUnit unit = new StepUnit();
+        lock.lock();
+        try {
+            if (isOver()) {
+                throw new RefusedCallException("The step " + operation.stepName() + " has ended already");
+            }
+            staged = null;
+            Object result = hooked(() -> unit.run(() -> {
+                Object value = body.call();
+                staged = execution.write(resultRecord(value));
+                return value;
+            }));
+            if (unit.isCommitted()) {
+                outcome = execution.written(Objects.requireNonNull(staged));
+            }
+            return result;
+        } catch (Exception failure) {
+            if (staged != null && outcome == null) {
+                execution.checkRolledBack(failure, unit.isCommitted());
+            }
+            throw failure;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public int failed() {
+        return failed;
+    }
+
+    @Override
+    public long elapsedNanos() {
+        return failed == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(execution.now() - firstFailure);
+    }
+
+    @Override
+    public boolean isOver() {
+        return outcome != null || execution.hasHalted();
+    }
+
+    @Override
+    public void retryAfter(long nanos, @Nullable Throwable failure) {
+        lock.lock();
+        try {
+            if (outcome == null) {
+                execution.checkOutcome(failure);
+                long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
+                count(execution.append(record(Kind.ATTEMPT, failure, Execution.bytes(due))));
+                await(due, true);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Records the outcome that the policies have settled on, unless an atomic attempt has committed. */
+    void finish(@Nullable Object value, @Nullable Throwable failure) {
+        CURRENT.set(outer);
+        execution.leaveStep();
+        lock.lock();
+        try {
+            execution.checkHalt();
+            if (outcome == null && failure == null) {
+                outcome = execution.append(resultRecord(value));
+            } else if (outcome == null && failure != null) {
+                execution.checkOutcome(failure);
+                if (position < 0) {
+                    throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
+                }
+                original = failure;
+                outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
+            }
+            if (!operation.warned.get() && !fingerprint.equals(Fingerprint.of(arguments)) && !operation.warned.getAndSet(true)) {
+                Environment.current().publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(execution.run.name(), operation.stepName()));
+            }
+        } catch (RuntimeException unrecorded) {
+            throw execution.block("the outcome of " + operation.stepName() + " cannot be recorded", unrecorded);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private StoredRecord resultRecord(@Nullable Object value) {
+        try {
+            return record(Kind.RESULT, null, operation.values.encode(position < 0 ? null : value));
+        } catch (RuntimeException unsaveable) {
+            return record(Kind.UNSAVED, unsaveable, operation.values.encode(unsaveable.getMessage()));
+        }
+    }
+
+    private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
+        return execution.record(position, kind, operation.stepName(), failed + 1, failure, fingerprint.followedBy(payload));
+    }
+
+    /** Returns or throws the decoded outcome, so that the first execution sees what a replay will see. */
+    @Nullable Object deliver() throws Throwable {
+        StoredRecord record = Objects.requireNonNull(outcome);
+        if (position < 0) {
+            return Failures.zero(operation.method.getReturnType());
+        }
+        if (record.kind() == Kind.CANCEL) {
+            throw cancel(record);
+        }
+        Object value = decode(record);
+        if (record.kind() == Kind.UNSAVED) {
+            registerUndo(null);
+            execution.checkCancel();
+            throw execution.block("the result of " + operation.stepName() + " cannot be saved: " + value, null);
+        }
+        if (record.kind() == Kind.RESULT) {
+            registerUndo(operation.undo == null ? null : decode(record));
+            execution.enterBody(record.time());
+            return value;
+        }
+        if (!operation.atomic) {
+            registerUndo(null);
+        }
+        Throwable failure = (Throwable) Objects.requireNonNull(value);
+        if (original != null) {
+            failure.setStackTrace(original.getStackTrace());
+        }
+        execution.enterBody(record.time());
+        throw failure;
+    }
+
+    private @Nullable Object decode(StoredRecord record) {
+        try {
+            if (record.kind() == Kind.FAILURE) {
+                return Failures.decode(record.payload(), Fingerprint.BYTES, operation.values);
+            }
+            Object value = operation.values.decode(record.payload(), Fingerprint.BYTES);
+            Class<?> type = operation.method.getReturnType();
+            return record.kind() == Kind.UNSAVED || type == void.class ? value : Failures.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
+        } catch (RuntimeException unreadable) {
+            throw execution.block("the outcome of " + operation.stepName() + " cannot be read", unreadable);
+        }
+    }
+
+    private void registerUndo(@Nullable Object result) {
+        Method undo = operation.undo;
+        if (undo != null) {
+            if (undo.getParameterCount() > arguments.length) {
+                undoArguments.add(Optional.ofNullable(result));
+            }
+            execution.undos.push(new Execution.Undo(position, undo, self, undoArguments));
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.Atomic;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/** The atomic call in which a step commits together with its record. */
+final class StepUnit {
+    /** A rollback resets it, even one that throws nothing. */
+    private boolean committed;
+
+    @Atomic
+    @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
+        Object result = work.call();
+        committed = true;
+        return result;
+    }
+
+    boolean isCommitted() {
+        return committed;
+    }
+}

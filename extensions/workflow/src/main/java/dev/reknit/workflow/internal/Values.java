@@ -1,0 +1,74 @@
+package dev.reknit.workflow.internal;
+
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.encoding.CallEncoding;
+import dev.reknit.runtime.encoding.CallShape;
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.StateTypes;
+
+/** Encodes the values of one method, each with the descriptions of its classes. Thread-safe. */
+final class Values {
+    private static final int MAX_BYTES = 1 << 20;
+    private static final CallShape VALUE = CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
+
+    final @Nullable ClassLoader loader;
+    private final StateTypes types;
+
+    Values(Method method) {
+        loader = method.getDeclaringClass().getClassLoader();
+        List<String> names = Stream.concat(Stream.of(method.getGenericReturnType()), Stream.of(method.getGenericParameterTypes()))
+                .flatMap(each -> Stream.of(each.getTypeName().split("[<>,?\\[\\] ]+")))
+                .filter(each -> !each.startsWith("java."))
+                .toList();
+        types = StateTypes.of(loader, names, (type, key) -> {
+            throw new IllegalArgumentException("a " + type.getName() + " is a durable object; use its key instead");
+        });
+    }
+
+    byte[] encode(@Nullable Object value) {
+        if (value == null) {
+            return new byte[0];
+        }
+        ClassTable classes = new ClassTable();
+        classes.allow(types);
+        CallEncoding encoding = new CallEncoding(classes);
+        encoding.begin().putReference(value);
+        int length = encoding.end((object, number) -> false);
+        if (length > MAX_BYTES) {
+            throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES + "; store it elsewhere, and use its key");
+        }
+        byte[] described = classes.describe(0);
+        return ByteBuffer.allocate(Integer.BYTES + described.length + length).putInt(described.length).put(described).put(encoding.bytes(), 0, length).array();
+    }
+
+    @Nullable Object decode(byte[] bytes, int from) {
+        if (from == bytes.length) {
+            return null;
+        }
+        int values = from + Integer.BYTES + ByteBuffer.wrap(bytes).getInt(from);
+        CallDecoding decoding = new CallDecoding(types);
+        decoding.classes(Arrays.copyOfRange(bytes, from + Integer.BYTES, values));
+        return decoding.arguments(bytes, values, bytes.length, VALUE, VALUE, Map.of())[0];
+    }
+
+    Object[] decodeArray(byte[] bytes, int from) {
+        return (Object[]) Objects.requireNonNull(decode(bytes, from));
+    }
+
+    /** Returns a deep copy, or the value itself if it is not data. */
+    @Nullable Object copy(@Nullable Object value) {
+        try {
+            return decode(encode(value), 0);
+        } catch (RuntimeException notData) {
+            return value;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.Step;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.Guarded;
+import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.Layer;
+import dev.reknit.runtime.Policy;
+import dev.reknit.runtime.Run;
+import dev.reknit.runtime.WorkflowPolicies;
+
+/** Connects woven methods to the engine, by one layer outside of their policies and one inside. */
+public final class WorkflowLayers implements WorkflowPolicies {
+    /** Called by the service loader. */
+    public WorkflowLayers() {}
+
+    @Override
+    public void addTo(List<Policy> policies, Guarded method) {
+        boolean step = method.annotation(Step.class) != null;
+        if (step) {
+            policies.add(new Named("StepAttempt", null, Inner::new));
+        } else {
+            policies.clear(); // Policies of the class do not apply to a replayed body.
+        }
+        policies.add(0, new Named(step ? "Step" : "Workflow", Admission.DETOUR, Outer::new));
+    }
+
+    private record Named(String name, @Nullable Admission admission, Function<Run, Layer> layers) implements Policy {
+        @Override
+        public Layer around(Run run, long ticket) {
+            return layers.apply(run);
+        }
+    }
+
+    private record Inner(Run run) implements Layer {
+        @Override
+        public Invoker within(Invoker attempt) {
+            return run.durableAttempts() instanceof StepCall step ? (self, arguments) -> step.attempt(attempt, arguments) : attempt;
+        }
+
+        @Override
+        public long after() {
+            return PASS;
+        }
+    }
+
+    private static final class Outer implements Layer {
+        private final Run run;
+
+        Outer(Run run) {
+            this.run = run;
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> before() throws Throwable {
+            Operation operation = Operation.of(run.method().method());
+            Execution execution = Execution.current();
+            if (execution != null && (execution.takeEntry() || operation.isStep())) {
+                if (operation.isStep()) {
+                    StepCall step = new StepCall(execution, operation, run.self(), run.arguments());
+                    if (step.begin()) {
+                        run.durableAttempts(step);
+                    } else {
+                        run.answer(step.deliver());
+                    }
+                }
+            } else if (operation.isWorkflow()) {
+                run.answer(Engines.call(operation, run.self(), run.arguments()));
+            }
+            return null;
+        }
+
+        @Override
+        public long after() {
+            if (run.durableAttempts() instanceof StepCall step) {
+                try {
+                    step.finish(run.value(), run.failure());
+                    run.succeed(step.deliver());
+                } catch (Throwable failure) {
+                    run.fail(failure);
+                }
+            }
+            return PASS;
+        }
+    }
+}

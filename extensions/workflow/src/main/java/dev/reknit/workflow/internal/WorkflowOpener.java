@@ -1,0 +1,14 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.runtime.PackageOpener;
+
+/** Lets this module take part in sharing the packages that an application has opened to Reknit. */
+public final class WorkflowOpener implements PackageOpener {
+    /** Called by the service loader. */
+    public WorkflowOpener() {}
+
+    @Override
+    public void open(Module application, String packageName, Module to) {
+        application.addOpens(packageName, to);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.reknit.runtime.journal;
+
+import dev.reknit.RefusedCallException;
+import java.nio.ByteBuffer;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import dev.reknit.runtime.journal.commands.CurrentCall;
+import dev.reknit.runtime.journal.commands.RecordedInputs;
+import dev.reknit.runtime.journal.commands.UuidSecret;
+import dev.reknit.runtime.state.CheckpointGate;
+
+/**
+ * Marks a thread while it executes the body of a workflow between two steps.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class WorkflowBody {
+    private static final ThreadLocal<Boolean> ACTIVE = ThreadLocal.withInitial(() -> false);
+
+    /** Spares other programs the lookup. A thread needs to see only its own write. */
+    private static boolean used;
+
+    private WorkflowBody() {}
+
+    /** Returns the random bytes from which a run derives its randomness. */
+    public static byte[] newSeed() {
+        ByteBuffer seed = ByteBuffer.allocate(Long.BYTES + RecordType.SECRET_BYTES);
+        UuidSecret.generate().write(seed.putLong(new Random().nextLong()));
+        return seed.array();
+    }
+
+    /** Fixes the time and randomness of this thread, and returns the task that ends this. */
+    public static Runnable enter(long millis, byte[] seed, int position) {
+        ByteBuffer bytes = ByteBuffer.wrap(seed.clone());
+        long numbers = new java.util.SplittableRandom(bytes.getLong() + position).nextLong();
+        bytes.putInt(Long.BYTES, bytes.getInt(Long.BYTES) ^ position);
+        RecordedInputs inputs = new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), numbers, UuidSecret.read(bytes), null);
+        SameInputs.Use use = CurrentCall.ofThread().repeat(null, inputs, null);
+        used = true;
+        ACTIVE.set(true);
+        return () -> {
+            ACTIVE.set(false);
+            use.close();
+        };
+    }
+
+    /** Returns whether this thread is in a body, outside of steps. */
+    public static boolean isActive() {
+        return used && ACTIVE.get();
+    }
+
+    /** Refuses a durable change that each replay would repeat. */
+    public static void refuse(CheckpointGate method) {
+        if (isActive()) {
+            throw new RefusedCallException(method.describe() + " is called by the body of a workflow, so each replay would repeat it. Annotate it with @Step, or call it from a step");
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package dev.reknit.runtime;
+
+import java.util.List;
+
+/**
+ * The service by which {@code reknit-workflow} guards workflows and steps. No configuration disables or reorders them.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public interface WorkflowPolicies {
+    /** Adds its policies to those of a method, which are listed outermost first. */
+    void addTo(List<Policy> policies, Guarded method);
+}
