@@ -1,10 +1,9 @@
 package dev.reknit.workflow;
 
-import dev.reknit.FaultToleranceException;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces an exception that cannot be rebuilt from its record, both in the first execution and in each replay. */
-public final class StepFailedException extends FaultToleranceException {
+public final class StepFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final String exceptionClass;

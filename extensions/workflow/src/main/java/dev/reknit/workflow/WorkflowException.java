@@ -1,10 +1,9 @@
 package dev.reknit.workflow;
 
-import dev.reknit.FaultToleranceException;
 import org.jspecify.annotations.Nullable;
 
 /** A run has no outcome for its caller: it is blocked or cancelled, or continues without the caller. */
-public final class WorkflowException extends FaultToleranceException {
+public final class WorkflowException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** Creates one whose message names the run and the remedy. */

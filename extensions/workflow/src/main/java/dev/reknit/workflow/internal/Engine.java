@@ -64,7 +64,7 @@ final class Engine {
     }
 
     private void poll() {
-        while (!closed) {
+        Thread.currentThread().setContextClassLoader(Engine.class.getClassLoader());while (!closed) {
             try {
                 boolean unused = wakeups.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
                 wakeups.drainPermits();
@@ -74,12 +74,9 @@ final class Engine {
                     upkeep();
                 }
             } catch (InterruptedException | RuntimeException | Error failure) {
-                report(failure);
-            }
-        }
-    }
+                report(failure); } } }
 
-    private void claim() {
+ private void claim() {
         Map<String, Served> ready = new HashMap<>(served);
         ready.values().removeIf(each -> !each.resumed || each.isStopping());
         if (ready.isEmpty() || idle.availablePermits() == 0) {
@@ -101,10 +98,9 @@ final class Engine {
     }
 
     private void upkeep() {
-        if (store.now() >= nextUpkeep && !served.isEmpty() && store.purge(PURGE_BATCH) < PURGE_BATCH) {
+        long now = store.now(); if (now < nextUpkeep || served.isEmpty()) { return; } if (store.purge(PURGE_BATCH) < PURGE_BATCH) {
             monitoring.refresh(nextUpkeep == 0 ? any -> true : served::containsKey);
-            nextUpkeep = store.now() + UPKEEP_MILLIS;
-        } else if (store.now() >= nextUpkeep && !served.isEmpty()) {
+            nextUpkeep = now + UPKEEP_MILLIS; } else {
             wake();
         }
     }

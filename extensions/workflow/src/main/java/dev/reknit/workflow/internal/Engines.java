@@ -47,7 +47,10 @@ public final class Engines {
         return Environment.current().part(Engines.class, Engines::new);
     }
 
-    /** Registers the receiver of workflows: an object, or a class for static methods. */
+    /** A test with its own environment also reaches the workflows that a container serves. */
+private static Map<String, Engine> visible() { Map<String, Engine> own = current().engines; return own.isEmpty() ? Environment.system().part(Engines.class, Engines::new).engines : own; }
+
+/** Registers the receiver of workflows: an object, or a class for static methods. */
     public static Registration register(Object receiver) {
         Class<?> type = receiver instanceof Class<?> given ? given : receiver.getClass();
         List<Method> methods = workflows(type).filter(each -> receiver != type || Modifier.isStatic(each.getModifiers())).toList();
@@ -126,7 +129,7 @@ public final class Engines {
     }
 
     static @Nullable Object call(Operation workflow, @Nullable Object self, @Nullable Object[] arguments) {
-        Engine engine = current().engines.get(workflow.workflow().store());
+        Engine engine = visible().get(workflow.workflow().store());
         Served served = engine == null ? null : engine.served.get(workflow.versionedName());
         if (served == null || (self != null && self != served.receiver) || !served.operation.method.equals(workflow.method)) {
             throw new RefusedCallException(workflow.name() + " is called on a receiver that is not served, so its run could not resume. Pass the receiver to Workflows.serve first");
@@ -197,7 +200,7 @@ public final class Engines {
 
     /** Implements {@link Workflows#find}. */
     public static Optional<WorkflowRun> find(String name, Object key) {
-        Served served = current().engines.values().stream().flatMap(each -> each.served.values().stream())
+        Served served = visible().values().stream().flatMap(each -> each.served.values().stream())
                 .filter(each -> each.operation.name().equals(name)).findAny()
                 .orElseThrow(() -> new IllegalArgumentException("No workflow " + name + " is served. Use its name, by default Class.method, after Workflows.serve"));
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key))).map(run -> new RunHandle(served, run, null));
@@ -211,7 +214,7 @@ public final class Engines {
     /** Returns the open stores by name. */
     public static Map<String, RunStore> stores() {
         Map<String, RunStore> stores = new TreeMap<>();
-        current().engines.forEach((name, engine) -> stores.put(name, engine.store));
+        visible().forEach((name, engine) -> stores.put(name, engine.store));
         return stores;
     }
 
