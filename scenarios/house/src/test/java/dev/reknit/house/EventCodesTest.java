@@ -2,6 +2,7 @@ package dev.reknit.house;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.BreakerState;
 import dev.reknit.runtime.durable.ReplicaEvent;
 import dev.reknit.runtime.event.Condition;
@@ -41,7 +42,7 @@ class EventCodesTest {
                     Kind.values(),
                     StoreCode.values(),
                     WeaveCode.values(),
-                    RuntimeCode.values(),
+                    RuntimeCode.values(), WorkflowCode.values(),
                     (EventCode[]) extension("cluster.ClusterCode").getEnumConstants(),
                     (EventCode[]) extension("spring.SpringCode").getEnumConstants())
             .flatMap(Stream::of)
@@ -110,7 +111,7 @@ class EventCodesTest {
     @Test
     void reports_passOneValueForEachField() {
         Pattern call = Pattern.compile(
-                "\\b(?:Store|Runtime|Cluster|Spring)Code\\.(\\w+)\\s*\\.(with|at)\\(|\\.report\\((?=\\s*StoreCode\\.(\\w+))");
+                "\\b(?:Store|Runtime|Cluster|Spring|Workflow)Code\\.(\\w+)\\s*\\.(with|at)\\(|\\.report\\((?=\\s*StoreCode\\.(\\w+))");
         int checked = 0;
         for (House.Source source : PRODUCT) {
             String text = source.text();

@@ -17,7 +17,7 @@ final class RetryCheck implements Check {
     @Override
     public void check(Subject subject, Problems problems) {
         AnnotationValues retry = subject.annotation();
-        for (Violation each : numbers(retry).violations()) {
+        for (Violation each : numbers(retry).violations(subject.isStep())) {
             problems.error(subject.declaration(), each);
         }
         FailureLists failures = new FailureLists(subject, problems, "retryOn", "abortOn");

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -100,4 +101,7 @@ public record Subject(
     Types types() {
         return new Types(index);
     }
+
+/** Whether the method is a step of workflows, or the undo method of one. */
+boolean isStep() { return hasPolicy(WorkflowMethods.STEP) || (method != null && type.methods().stream().anyMatch(each -> WorkflowMethods.undoes(guarded(), each))); }
 }

@@ -78,7 +78,7 @@ final class WorkflowCheck implements Check {
             } else if (!Outside.place(use.owner(), use.name()).isEmpty()) {
                 problems.warning(WeaveCode.REPLAY_REPEATS_SIDE_EFFECT, subject, "repeats " + use.name() + " in each replay; move that into a step");
             } else if (use.owner().equals(owner) && subject.type().method(use.name(), use.descriptor())
-                    .filter(each -> !new Subject(subject.type(), each, null, subject.annotation(), subject.index()).hasPolicy(WorkflowMethods.STEP)).isPresent()) {
+                    .filter(each -> !new Subject(subject.type(), each, null, subject.annotation(), subject.index()).isStep()).isPresent()) {
                 uses.addAll(code.of(use).stream().filter(each -> !uses.contains(each)).toList());
             }
         }

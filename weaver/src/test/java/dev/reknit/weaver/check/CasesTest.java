@@ -47,7 +47,7 @@ class CasesTest {
             "BulkheadCases",
             "RateLimitCases",
             "LockedCases",
-            "ScopeCases",
+            "ScopeCases", "WorkflowCases",
             "BackedUpCases",
             "ClassifyCases",
             "ReplicatedCases");
@@ -68,7 +68,7 @@ class CasesTest {
             "Locked.minHoldUnit",
             "RateLimit.onOutage",
             "RateLimit.shared",
-            "Retry.budget"); // any value will do
+            "Retry.budget", "Step.name", "Workflow.name", "Workflow.store"); // any value will do
 
     /** Annotations that are checked as those of a class. */
     private static final Set<String> OF_OBJECTS = Set.of("Checkpointed", "FormerNames", "Redundant", "Replicated");

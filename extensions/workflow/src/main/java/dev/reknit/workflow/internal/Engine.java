@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import java.util.Set;
 import dev.reknit.runtime.Environment;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ final class Engine {
     final Environment environment;
     final RunStore store;
     final Map<String, Served> served = new ConcurrentHashMap<>();
-    private final String name;
+    final Set<Operation> warned = ConcurrentHashMap.newKeySet();private final String name;
     private final Monitoring monitoring;
     private final Semaphore idle = new Semaphore(WORKERS);
     private final Semaphore wakeups = new Semaphore(0);
@@ -64,7 +65,7 @@ final class Engine {
     }
 
     private void poll() {
-        Thread.currentThread().setContextClassLoader(Engine.class.getClassLoader());while (!closed) {
+        while (!closed) {
             try {
                 boolean unused = wakeups.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
                 wakeups.drainPermits();

@@ -30,6 +30,8 @@ import dev.reknit.runtime.store.Stores;
 /**
  * The engines of an environment, one for each store. A woven call arrives from {@link WorkflowLayers}; {@code Served}
  * begins its run, {@code Execution} replays and extends the history, and {@code StepCall} handles each step. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class Engines {
     /** Collects the run that the argument of {@link #start} begins. */

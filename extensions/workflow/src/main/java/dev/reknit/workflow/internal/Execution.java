@@ -38,7 +38,7 @@ final class Execution {
 
     final StoredRun run;
     final Deque<Undo> undos = new ArrayDeque<>();
-    private final Engine engine;
+    final Engine engine;
     private final Served served;
     private final Operation workflow;
     private final boolean background;

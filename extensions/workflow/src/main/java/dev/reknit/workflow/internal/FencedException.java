@@ -1,7 +1,11 @@
 package dev.reknit.workflow.internal;
 
 
-/** The run has another owner or epoch, so nothing was written. */
+/**
+ * The run has another owner or epoch, so nothing was written.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class FencedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

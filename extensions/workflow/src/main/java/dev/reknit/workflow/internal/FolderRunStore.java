@@ -24,6 +24,8 @@ import dev.reknit.runtime.time.Clock;
 /**
  * Holds runs in a few durable objects of a store that one process owns. Queues in memory say when to look at a run. They
  * may have stale entries, so each is checked under the lock of its shard.
+ *
+ * @hidden Internal; not part of the API.
  */
 public final class FolderRunStore implements RunStore {
     private static final int SHARDS = 16;

@@ -7,7 +7,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Extension points for containers and tests. Add an element to install it, and remove it to uninstall it. */
+/**
+ * Extension points for containers and tests. Add an element to install it, and remove it to uninstall it.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Hooks {
     /** Wrap each attempt of a step, inside its policies. */
     public static final List<Around> AROUND = new CopyOnWriteArrayList<>();
@@ -20,7 +24,7 @@ public final class Hooks {
 
     private Hooks() {}
 
-    /** Wraps an attempt. Its outcome is recorded only after this returns, unless the step is atomic. */
+    /** Wraps an attempt. Its outcome is recorded only after this returns. */
     @FunctionalInterface
     public interface Around {
         /** Calls the attempt, and returns its result. */

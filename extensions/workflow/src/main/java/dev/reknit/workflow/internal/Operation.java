@@ -43,7 +43,7 @@ final class Operation {
     final Values values;
     final boolean atomic;
     final @Nullable Method undo;
-    final AtomicBoolean warned = new AtomicBoolean();
+    
     private final @Nullable Workflow workflow;
     private final @Nullable Step step;
     private final int keyIndex;

@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** An operator's actions. They change only the store; a process that serves the workflow does the rest. Thread-safe. */
+/**
+ * An operator's actions. They change only the store; a process that serves the workflow does the rest. Thread-safe.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Operations implements WorkflowsMXBean {
     /** The reason with which a run skips its pending retry delay. */
     static final String RETRY = "retry";

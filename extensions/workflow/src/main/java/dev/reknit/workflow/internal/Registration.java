@@ -3,7 +3,11 @@ package dev.reknit.workflow.internal;
 import dev.reknit.workflow.Workflows;
 import java.util.List;
 
-/** The workflows of one receiver. They can be called at once, but run in the background only when resumed. */
+/**
+ * The workflows of one receiver. They can be called at once, but run in the background only when resumed.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class Registration implements Workflows.Serving {
     private final List<Served> workflows;
 

@@ -4,7 +4,11 @@ import dev.reknit.workflow.RunState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the runs of a store to an operator, without arguments and results. Times are epoch milliseconds. */
+/**
+ * Describes the runs of a store to an operator, without arguments and results. Times are epoch milliseconds.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface RunReader {
     /** Returns runs sorted by name and key, after the given pair; two empty strings select the first page. */
     List<Run> list(@Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit);

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Writes are durable on return. {@link #begin} and {@link #record} instead join the thread's atomic call or
  * transaction, if there is one. An owner's write throws {@link FencedException} unless id and epoch still match.
+ *
+ * @hidden Internal; not part of the API.
  */
 public interface RunStore extends AutoCloseable {
     /** Returns the store's time in epoch milliseconds, without a round trip. */

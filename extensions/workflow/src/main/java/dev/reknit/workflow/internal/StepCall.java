@@ -132,11 +132,9 @@ final class StepCall implements DurableAttempts {
                 throw new RefusedCallException("The step " + operation.stepName() + " has ended already");
             }
             staged = null;
-            Object result = hooked(() -> unit.run(() -> {
-                Object value = body.call();
+            Object result = unit.run(() -> { Object value = hooked(body);
                 staged = execution.write(resultRecord(value));
-                return value;
-            }));
+                return value; });
             if (unit.isCommitted()) {
                 outcome = execution.written(Objects.requireNonNull(staged));
             }
@@ -198,7 +196,7 @@ final class StepCall implements DurableAttempts {
                 original = failure;
                 outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
             }
-            if (!operation.warned.get() && !fingerprint.equals(Fingerprint.of(arguments)) && !operation.warned.getAndSet(true)) {
+            if ( !fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.warned.add(operation)) {
                 Environment.current().publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(execution.run.name(), operation.stepName()));
             }
         } catch (RuntimeException unrecorded) {

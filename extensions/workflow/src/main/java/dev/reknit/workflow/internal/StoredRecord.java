@@ -11,6 +11,7 @@ package dev.reknit.workflow.internal;
  * @param attempt the number of the attempt, from 1; 0 if none applies
  * @param error the class of the exception, or an empty string
  * @param payload application data, opaque to stores
+ * @hidden Internal; not part of the API.
  */
 public record StoredRecord(int index, int position, Kind kind, String name, long time, int attempt, String error, byte[] payload) {
     /** The kinds of record. Stores save the name. */

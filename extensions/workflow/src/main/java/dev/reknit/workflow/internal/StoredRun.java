@@ -13,6 +13,7 @@ import java.util.UUID;
  * @param claims the number of claims since the latest record or release
  * @param cancelled whether cancellation was requested
  * @param reason why it is blocked, failed or cancelled; otherwise empty
+ * @hidden Internal; not part of the API.
  */
 public record StoredRun(String name, String key, UUID id, int version, RunState state, long created, long due, long keep,
         long epoch, int claims, boolean cancelled, String reason) {

@@ -3,7 +3,11 @@ package dev.reknit.workflow.internal;
 import dev.reknit.runtime.event.Condition;
 import dev.reknit.runtime.event.Severity;
 
-/** The codes of the events about workflows. */
+/**
+ * The codes of the events about workflows.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public enum WorkflowCode implements Condition {
     WORKFLOW_BLOCKED(Severity.ERROR, "run blocked", "workflow key reason", "fix the cause, then retry, cancel or abandon it with reknit runs"),
     WORKFLOW_FAILED(Severity.WARN, "background run failed", "workflow key reason", "inspect it with reknit runs"),

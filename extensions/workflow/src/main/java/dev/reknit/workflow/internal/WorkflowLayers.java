@@ -13,7 +13,11 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.WorkflowPolicies;
 
-/** Connects woven methods to the engine, by one layer outside of their policies and one inside. */
+/**
+ * Connects woven methods to the engine, by one layer outside of their policies and one inside.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public final class WorkflowLayers implements WorkflowPolicies {
     /** Called by the service loader. */
     public WorkflowLayers() {}

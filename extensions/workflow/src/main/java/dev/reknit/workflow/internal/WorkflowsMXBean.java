@@ -1,6 +1,10 @@
 package dev.reknit.workflow.internal;
 
-/** Operates the runs of a store. An action that a run's state does not allow throws {@link IllegalStateException}. */
+/**
+ * Operates the runs of a store. An action that a run's state does not allow throws {@link IllegalStateException}.
+ *
+ * @hidden Internal; not part of the API.
+ */
 public interface WorkflowsMXBean extends RunReader {
     /** Resumes a run that waits for an attempt, is blocked, or has failed without compensating a step. */
     void retry(String name, String key);

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.retry;
 
+import dev.reknit.Step;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes a call again; the decisions are {@link RetryLayer}'s. Immutable. */
 final class RetryPolicy implements Policy {
 
-    private static final long DEFAULT_MAX_DURATION_NANOS = Nanos.of(180, ChronoUnit.SECONDS);
+    static final long DEFAULT_MAX_DURATION_NANOS = Nanos.of(180, ChronoUnit.SECONDS);
 
     private final RetrySettings settings;
     private final BackoffDelays waits;
@@ -48,7 +49,7 @@ final class RetryPolicy implements Policy {
         intercepted = context.method().isIntercepted();
         ofClass = !context.method().isOfMethod(Retry.class);
         said = retry.hashCode();
-        settings = RetrySettings.of(retry);
+        settings = RetrySettings.of(retry, context.method().annotation(Step.class) != null);
         budgetName = retry.budget();
         budget = BudgetShare.of(
                 context, name(), budgetName, new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
