@@ -1,6 +1,5 @@
 package dev.reknit.weaver;
 
-import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.loaded.LoadedRefusals;
 import dev.reknit.weaver.loaded.LoadedRewriter;
@@ -9,6 +8,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.rewrite.ClassRewriter;
 import dev.reknit.weaver.select.ClassPlan;
@@ -104,7 +104,8 @@ public final class Weaver {
 
     /** Whether a class has to be given to a {@link HelperRewriter} at last. Where objects are saved, all code asks the journal anyway. */
     boolean isHelper(ClassModel type, @Nullable TrackedNest nest) {
-        return (nest == null || nest.saved().isEmpty()) && (!WorkflowMethods.of(type).isEmpty() || (ownership != null && ownership.isHelper(type.name())));
+        return (nest == null || nest.saved().isEmpty())
+                && (!WorkflowMethods.of(type).isEmpty() || (ownership != null && ownership.isHelper(type.name())));
     }
 
     /** A look at classes that are all known before the first is woven; null if this weaver tracks none. */
@@ -115,7 +116,9 @@ public final class Weaver {
                         new NestPlans(this, rules, index),
                         each -> new RawClassFile(each).hasTextBeginning(PolicyAnnotation.CHECKPOINTED.descriptor())
                                 || new RawClassFile(each).hasTextBeginning(PolicyAnnotation.ATOMIC.descriptor())
-                                || new RawClassFile(each).hasTextBeginning(WorkflowMethods.WORKFLOW) || new RawClassFile(each).hasTextBeginning(WorkflowMethods.STEP) || rules.mayConcern(each, index::read));
+                                || new RawClassFile(each).hasTextBeginning(WorkflowMethods.WORKFLOW)
+                                || new RawClassFile(each).hasTextBeginning(WorkflowMethods.STEP)
+                                || rules.mayConcern(each, index::read));
     }
 
     /**

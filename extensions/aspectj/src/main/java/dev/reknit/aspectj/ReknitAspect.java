@@ -41,7 +41,8 @@ public final class ReknitAspect {
 
     private static final String ON_METHODS =
             ON_CLASSES + " || dev.reknit.Redundant || dev.reknit.Journaled || dev.reknit.Atomic"
-                    + " || dev.reknit.Locked || dev.reknit.LeaderOnly || dev.reknit.BackedUp" + " || dev.reknit.Workflow || dev.reknit.Step";
+                    + " || dev.reknit.Locked || dev.reknit.LeaderOnly || dev.reknit.BackedUp"
+                    + " || dev.reknit.Workflow || dev.reknit.Step";
 
     /** Said of each interface with policies: its classes are not seen to be concerned. */
     @DeclareWarning(

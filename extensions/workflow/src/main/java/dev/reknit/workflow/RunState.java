@@ -1,6 +1,5 @@
 package dev.reknit.workflow;
 
-
 /** The state of a run. */
 public enum RunState {
     /** The body is executing, or will resume after a crash. */

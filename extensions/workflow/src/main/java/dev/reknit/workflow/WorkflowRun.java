@@ -22,7 +22,8 @@ public interface WorkflowRun {
      *
      * @throws WorkflowException if the run is blocked or cancelled, or has not ended in time
      */
-    @Nullable Object await(Duration timeout);
+    @Nullable
+    Object await(Duration timeout);
 
     /** Requests cancellation: the current step finishes, and then all steps are compensated. */
     void cancel();

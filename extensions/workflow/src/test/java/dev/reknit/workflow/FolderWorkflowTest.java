@@ -1,8 +1,13 @@
 package dev.reknit.workflow;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.reknit.Key;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.testkit.VirtualTime;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
@@ -12,10 +17,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.reknit.runtime.store.Stores;
-import dev.reknit.testkit.VirtualTime;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +32,7 @@ class FolderWorkflowTest extends WorkflowSuite {
     static final class Elsewhere {
         @Workflow(store = "other")
         static long deposit(@Key int key) {
-            return  Script.twice(key);
+            return Script.twice(key);
         }
     }
 
@@ -48,7 +49,8 @@ class FolderWorkflowTest extends WorkflowSuite {
         assertThat(Elsewhere.deposit(2)).isEqualTo(4);
         restart();
         Workflows.serve(Elsewhere.class);
-        assertThat(Engines.stores().get("other").find("Elsewhere.deposit", "2").state()).isEqualTo(RunState.DONE);
+        assertThat(Engines.stores().get("other").find("Elsewhere.deposit", "2").state())
+                .isEqualTo(RunState.DONE);
         assertThat(store.counts()).isEmpty();
     }
 
@@ -86,7 +88,8 @@ class FolderWorkflowTest extends WorkflowSuite {
             return !events.withCode(WorkflowCode.WORKFLOW_UNSERVED).isEmpty();
         });
         assertThat(store.find("script", "odd")).isEqualTo(odd);
-        assertThat(Environment.current().metrics().meters()).anyMatch(each -> each.toString().contains("ft.workflow.runs"));
+        assertThat(Environment.current().metrics().meters())
+                .anyMatch(each -> each.toString().contains("ft.workflow.runs"));
     }
 
     @Test
@@ -103,7 +106,11 @@ class FolderWorkflowTest extends WorkflowSuite {
         assertThat(store.claim(Set.of("doze#1"), 1)).isEmpty();
         store.setPaused(false);
 
-        assertThat(IntStream.range(0, runs).mapToObj(i -> Workflows.find("doze", "k" + i).orElseThrow().await(Duration.ofMinutes(20))).distinct()).hasSizeBetween(1, 32);
+        assertThat(IntStream.range(0, runs)
+                        .mapToObj(i ->
+                                Workflows.find("doze", "k" + i).orElseThrow().await(Duration.ofMinutes(20)))
+                        .distinct())
+                .hasSizeBetween(1, 32);
     }
 
     @Test

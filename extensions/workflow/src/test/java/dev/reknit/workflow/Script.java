@@ -4,6 +4,7 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.io.IOException;
 
 /** Workflows whose code a test can replace, and steps that log their calls. */
 class Script {
@@ -34,9 +34,12 @@ class Script {
     }
 
     @Workflow(name = "doze")
-int doze(@Key String key) { Workflows.sleep(Duration.ofHours(1)); return System.identityHashCode(Thread.currentThread()); }
+    int doze(@Key String key) {
+        Workflows.sleep(Duration.ofHours(1));
+        return System.identityHashCode(Thread.currentThread());
+    }
 
-@Workflow(name = "tidy")
+    @Workflow(name = "tidy")
     void tidy() {
         try {
             Workflows.sleep(Duration.ofHours(1));

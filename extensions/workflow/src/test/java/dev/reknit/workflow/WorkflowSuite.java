@@ -1,7 +1,13 @@
 package dev.reknit.workflow;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Hooks;
 import dev.reknit.workflow.internal.Registration;
@@ -9,6 +15,7 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,12 +33,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import dev.reknit.runtime.store.Stores;
-import dev.reknit.testkit.RecordedEvents;
-import java.sql.SQLException;
 import org.junit.jupiter.api.Timeout;
 
 /** The behavior of workflows on any store. Runs execute on the test's thread, unless a test resumes the registration. */
@@ -103,7 +104,8 @@ public abstract class WorkflowSuite {
     }
 
     private void retry(String name) {
-        assertThat(store.reset(store.find(name, "k"), RunState.WAITING, 0, "retry", Integer.MAX_VALUE)).isTrue();
+        assertThat(store.reset(store.find(name, "k"), RunState.WAITING, 0, "retry", Integer.MAX_VALUE))
+                .isTrue();
     }
 
     private static String cancel() {
@@ -150,15 +152,20 @@ public abstract class WorkflowSuite {
         script.code = () -> {
             ledger.deposit(5);
             script.pay("a");
-            return script.act(() -> { throw new IllegalStateException("sold out"); });
+            return script.act(() -> {
+                throw new IllegalStateException("sold out");
+            });
         };
         for (int point = 0; point < 18; point++) {
             String key = "k" + point;
             script.calls.clear();
             crash(point / 2, point % 2 == 1, () -> script.run(key, 1));
 
-            assertThatThrownBy(() -> script.run(key, 1)).isInstanceOf(IllegalStateException.class).hasMessage("sold out");
-            assertThat(script.calls.stream().distinct()).containsExactly("pay a", "act", "revert unknown", "refund paid a");
+            assertThatThrownBy(() -> script.run(key, 1))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessage("sold out");
+            assertThat(script.calls.stream().distinct())
+                    .containsExactly("pay a", "act", "revert unknown", "refund paid a");
             assertThat(ledger.cents()).isZero();
         }
     }
@@ -167,12 +174,16 @@ public abstract class WorkflowSuite {
     public void failedAtomicStep_isRolledBackAndNotUndone() {
         Ledger ledger = new Ledger();
         script.code = () -> {
-            ledger.depositAnd(5, () -> { throw new IllegalStateException("no"); });
+            ledger.depositAnd(5, () -> {
+                throw new IllegalStateException("no");
+            });
             return null;
         };
         assertThatThrownBy(this::run).hasMessage("no");
         assertThat(ledger.cents()).isZero();
-        assertThat(store.history(store.find("script", "k"))).extracting(each -> each.kind().name()).containsExactly("START", "ATTEMPT", "FAILURE", "END");
+        assertThat(store.history(store.find("script", "k")))
+                .extracting(each -> each.kind().name())
+                .containsExactly("START", "ATTEMPT", "FAILURE", "END");
     }
 
     @Test
@@ -199,7 +210,8 @@ public abstract class WorkflowSuite {
         script.code = () -> script.pay("a");
         ExecutorService pool = Executors.newFixedThreadPool(16);
         try {
-            for (Future<Object> each : pool.invokeAll(Collections.<Callable<Object>>nCopies(16, () -> environment.call(this::run)))) {
+            for (Future<Object> each :
+                    pool.invokeAll(Collections.<Callable<Object>>nCopies(16, () -> environment.call(this::run)))) {
                 assertThat(each.get()).isEqualTo("paid a");
             }
         } finally {
@@ -214,9 +226,10 @@ public abstract class WorkflowSuite {
         Ledger ledger = new Ledger();
         script.code = () -> script.pay("a");
         assertThatThrownBy(() -> ledger.depositAnd(1, () -> {
-            Workflows.start(this::run);
-            throw new IllegalStateException("no");
-        })).hasMessage("no");
+                    Workflows.start(this::run);
+                    throw new IllegalStateException("no");
+                }))
+                .hasMessage("no");
         assertThat(Workflows.find("script", "k")).isEmpty();
 
         ledger.depositAnd(1, () -> Workflows.start(this::run));
@@ -250,7 +263,13 @@ public abstract class WorkflowSuite {
     public void changedCode_blocks_untilTheOldCodeIsBack() throws Exception {
         script.code = () -> script.pay(new LinkedHashSet<>(List.of("a", "b")));
         crash(1, true, this::run);
-        Map<String, Callable<Object>> edits = Map.of("twice", () -> Script.twice(1), "its end", () -> null, "pay with other arguments", () -> script.pay(Set.of("c")));
+        Map<String, Callable<Object>> edits = Map.of(
+                "twice",
+                () -> Script.twice(1),
+                "its end",
+                () -> null,
+                "pay with other arguments",
+                () -> script.pay(Set.of("c")));
         edits.forEach((found, code) -> {
             script.code = code;
             assertThatThrownBy(this::run).hasMessageContainingAll("blocked", "has pay", "reaches " + found);
@@ -264,7 +283,9 @@ public abstract class WorkflowSuite {
     }
 
     final StoredRun insert(int version) {
-        return store.begin(new StoredRun("script", "odd", UUID.randomUUID(), version, RunState.WAITING, 0, 0, 1000, 0, 0, false, ""),
+        return store.begin(
+                new StoredRun(
+                        "script", "odd", UUID.randomUUID(), version, RunState.WAITING, 0, 0, 1000, 0, 0, false, ""),
                 new StoredRecord(0, 0, StoredRecord.Kind.START, "", 0, 0, "", new byte[] {1}));
     }
 
@@ -272,7 +293,8 @@ public abstract class WorkflowSuite {
     public void unreadableRun_isBlocked_andOthersContinue() {
         insert(1);
         registration.resume();
-        assertThatThrownBy(() -> Workflows.find("script", "odd").orElseThrow().await(PATIENCE)).hasMessageContaining("blocked");
+        assertThatThrownBy(() -> Workflows.find("script", "odd").orElseThrow().await(PATIENCE))
+                .hasMessageContaining("blocked");
         assertThat(Workflows.start(this::run).await(PATIENCE)).isNull();
     }
 
@@ -280,9 +302,15 @@ public abstract class WorkflowSuite {
     public void exception_isTheSameInEachExecution() throws Exception {
         script.code = () -> {
             try {
-                return script.act(() -> { throw new Declined(7, Thread.currentThread(), new SQLException("duplicate", "23505")); });
+                return script.act(() -> {
+                    throw new Declined(7, Thread.currentThread(), new SQLException("duplicate", "23505"));
+                });
             } catch (Declined declined) {
-                return script.pay(List.of(declined.getMessage(), declined.code, declined.thread == null, ((SQLException) declined.getCause()).getSQLState()));
+                return script.pay(List.of(
+                        declined.getMessage(),
+                        declined.code,
+                        declined.thread == null,
+                        ((SQLException) declined.getCause()).getSQLState()));
             }
         };
         crash(2, true, this::run);
@@ -318,7 +346,9 @@ public abstract class WorkflowSuite {
         crash(3, true, () -> script.inputs("k"));
         assertThat(script.inputs("k")).endsWith("42");
         assertThat(script.calls).hasSize(1);
-        assertThat(store.history(store.find("inputs", "k"))).extracting(StoredRecord::name).containsSequence("pay", "secret", "twice");
+        assertThat(store.history(store.find("inputs", "k")))
+                .extracting(StoredRecord::name)
+                .containsSequence("pay", "secret", "twice");
     }
 
     @Test
@@ -333,14 +363,17 @@ public abstract class WorkflowSuite {
             assertThat(script.calls).hasSize(attempts);
             retry("call");
         }
-        assertThatThrownBy(() -> Workflows.find("call", "k").orElseThrow().await(PATIENCE)).hasMessage("busy");
+        assertThatThrownBy(() -> Workflows.find("call", "k").orElseThrow().await(PATIENCE))
+                .hasMessage("busy");
         assertThat(script.calls).hasSize(5);
         assertThat(script.keys).hasSize(1);
     }
 
     @Test
     public void interruptedCaller_leavesTheRunGoing() throws Exception {
-        script.code = () -> script.act(() -> { throw new InterruptedException(); });
+        script.code = () -> script.act(() -> {
+            throw new InterruptedException();
+        });
         Throwable thrown = catchThrowable(this::run);
         assertThat(Thread.interrupted()).isTrue();
         assertThat(thrown).isInstanceOf(WorkflowException.class);
@@ -352,7 +385,8 @@ public abstract class WorkflowSuite {
     public void fencedExecution_recordsNothing_andRunsNoStepInAHandler() {
         script.code = () -> {
             try {
-                return script.act(() -> store.reset(store.find("script", "k"), RunState.BLOCKED, 0, "taken", Integer.MAX_VALUE));
+                return script.act(
+                        () -> store.reset(store.find("script", "k"), RunState.BLOCKED, 0, "taken", Integer.MAX_VALUE));
             } finally {
                 script.pay("a");
             }
@@ -375,7 +409,9 @@ public abstract class WorkflowSuite {
     @Test
     public void cancelInAStepAndAnUndo_compensates_andAFailedUndoBlocks() {
         script.code = () -> script.pay("a") + script.act(WorkflowSuite::cancel) + script.pay("b");
-        script.inUndo = () -> { throw new IllegalStateException(); };
+        script.inUndo = () -> {
+            throw new IllegalStateException();
+        };
         assertThatThrownBy(this::run).hasMessageContainingAll("blocked", "refund");
         script.inUndo = WorkflowSuite::cancel;
         retry("script");

@@ -40,7 +40,7 @@ final class LayerChain {
     private @Nullable CompletionStage<?> admission;
 
     private long waitNanos;
-private boolean skipsAttempt;
+    private boolean skipsAttempt;
 
     /** What the driver is to do. */
     enum Step {
@@ -244,8 +244,12 @@ private boolean skipsAttempt;
             } catch (Throwable rejection) {
                 return rejected(rejection);
             }
-            if (skipsAttempt) { skipsAttempt = false; at--; return settle(); }
-if (admission != null) {
+            if (skipsAttempt) {
+                skipsAttempt = false;
+                at--;
+                return settle();
+            }
+            if (admission != null) {
                 admission = waiting(admission);
                 return Step.ADMISSION;
             }
@@ -318,6 +322,8 @@ if (admission != null) {
         }
     }
 
-/** The layer that is being asked for admission has set the outcome. */
-void skipAttempt() { skipsAttempt = true; }
+    /** The layer that is being asked for admission has set the outcome. */
+    void skipAttempt() {
+        skipsAttempt = true;
+    }
 }

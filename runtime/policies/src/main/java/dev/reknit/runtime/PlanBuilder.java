@@ -1,13 +1,13 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Step;
-import dev.reknit.Workflow;
 import dev.reknit.Atomic;
 import dev.reknit.BackedUp;
 import dev.reknit.Checkpointed;
 import dev.reknit.Classify;
 import dev.reknit.Configured;
 import dev.reknit.Idempotent;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.config.SettingException;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the plan of a method from its annotations. The only place that does. */
 final class PlanBuilder {
-private static final List<Class<? extends Annotation>> OF_WORKFLOWS = List.of(Workflow.class, Step.class);
+    private static final List<Class<? extends Annotation>> OF_WORKFLOWS = List.of(Workflow.class, Step.class);
 
     /** Not set by the class initializer, whose failure would give its reason to the first caller only. */
     private static volatile @Nullable List<PolicyFactory<?>> factories;
@@ -83,8 +83,12 @@ private static final List<Class<? extends Annotation>> OF_WORKFLOWS = List.of(Wo
         if (classification.inspectsResults()) {
             ordered.add(new ResultCheck(classification, method.asynchronous()));
         }
-        if (method.annotation(Workflow.class) != null ? !elsewhere.contains("Workflow") : method.annotation(Step.class) != null) { addWorkflow(ordered, method); }
-return new Plan(
+        if (method.annotation(Workflow.class) != null
+                ? !elsewhere.contains("Workflow")
+                : method.annotation(Step.class) != null) {
+            addWorkflow(ordered, method);
+        }
+        return new Plan(
                 ordered,
                 classification,
                 () -> ordered.stream()
@@ -159,8 +163,12 @@ return new Plan(
                 found.add(each.annotation().getSimpleName());
             }
         }
-        for (Class<? extends Annotation> each : OF_WORKFLOWS) { if (method.annotation(each) != null) { found.add(each.getSimpleName()); } }
-List<String> missing = new ArrayList<>(method.woven());
+        for (Class<? extends Annotation> each : OF_WORKFLOWS) {
+            if (method.annotation(each) != null) {
+                found.add(each.getSimpleName());
+            }
+        }
+        List<String> missing = new ArrayList<>(method.woven());
         missing.removeAll(found);
         if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
             throw new IncompleteRuntimeException(
@@ -227,7 +235,12 @@ List<String> missing = new ArrayList<>(method.woven());
     /** The names of the policies that hold for a method. */
     static Set<String> policies(Method method) {
         Declared declared = Declared.of(method);
-        Set<String> names = new HashSet<>(); for (Class<? extends Annotation> each : OF_WORKFLOWS) { if (declared.annotation(each) != null) { names.add(each.getSimpleName()); } }
+        Set<String> names = new HashSet<>();
+        for (Class<? extends Annotation> each : OF_WORKFLOWS) {
+            if (declared.annotation(each) != null) {
+                names.add(each.getSimpleName());
+            }
+        }
         for (PolicyFactory<?> each : factories()) {
             if (declared.annotation(each.annotation()) != null) {
                 names.add(each.annotation().getSimpleName());
@@ -263,5 +276,14 @@ List<String> missing = new ArrayList<>(method.woven());
         return known;
     }
 
-private static void addWorkflow(List<Policy> policies, Guarded method) { List<WorkflowPolicies> engines = Parts.of(WorkflowPolicies.class, method.site().owner().getClassLoader()); if (!engines.isEmpty()) { engines.get(0).addTo(policies, method); } else if (method.annotation(Workflow.class) != null) { throw new IncompleteRuntimeException("@Workflow on " + method.site() + " needs reknit-workflow. Add it to the dependencies", null); } }
+    private static void addWorkflow(List<Policy> policies, Guarded method) {
+        List<WorkflowPolicies> engines =
+                Parts.of(WorkflowPolicies.class, method.site().owner().getClassLoader());
+        if (!engines.isEmpty()) {
+            engines.get(0).addTo(policies, method);
+        } else if (method.annotation(Workflow.class) != null) {
+            throw new IncompleteRuntimeException(
+                    "@Workflow on " + method.site() + " needs reknit-workflow. Add it to the dependencies", null);
+        }
+    }
 }

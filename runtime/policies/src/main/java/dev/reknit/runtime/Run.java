@@ -1,6 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
@@ -8,6 +7,7 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Event.AttemptBegan;
 import dev.reknit.runtime.event.Event.AttemptEnded;
 import dev.reknit.runtime.input.Inputs;
+import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +34,7 @@ public final class Run {
 
     private @Nullable Object value;
     private @Nullable Throwable failure;
-private @Nullable DurableAttempts durableAttempts;
+    private @Nullable DurableAttempts durableAttempts;
 
     /** Those of the arguments that can be read once only; null if there is none, or the first attempt was not prepared for another. */
     private @Nullable Inputs inputs;
@@ -572,19 +572,26 @@ private @Nullable DurableAttempts durableAttempts;
      *
      * @hidden Internal; not part of the API.
      */
-public @Nullable DurableAttempts durableAttempts() { return durableAttempts; }
+    public @Nullable DurableAttempts durableAttempts() {
+        return durableAttempts;
+    }
 
     /**
      * Makes this call a step of a workflow.
      *
      * @hidden Internal; not part of the API.
      */
-public void durableAttempts(DurableAttempts step) { durableAttempts = step; }
+    public void durableAttempts(DurableAttempts step) {
+        durableAttempts = step;
+    }
 
     /**
      * Lets {@link Layer#before} supply the result, so that no inner layer and no attempt runs.
      *
      * @hidden Internal; not part of the API.
      */
-public void answer(@Nullable Object result) { succeed(result); layers().skipAttempt(); }
+    public void answer(@Nullable Object result) {
+        succeed(result);
+        layers().skipAttempt();
+    }
 }

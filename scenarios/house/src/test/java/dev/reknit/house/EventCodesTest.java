@@ -2,7 +2,6 @@ package dev.reknit.house;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.BreakerState;
 import dev.reknit.runtime.durable.ReplicaEvent;
 import dev.reknit.runtime.event.Condition;
@@ -16,6 +15,7 @@ import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.lock.LeaseEvent;
 import dev.reknit.runtime.redundancy.Aligned;
+import dev.reknit.workflow.internal.WorkflowCode;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.RecordComponent;
@@ -42,7 +42,8 @@ class EventCodesTest {
                     Kind.values(),
                     StoreCode.values(),
                     WeaveCode.values(),
-                    RuntimeCode.values(), WorkflowCode.values(),
+                    RuntimeCode.values(),
+                    WorkflowCode.values(),
                     (EventCode[]) extension("cluster.ClusterCode").getEnumConstants(),
                     (EventCode[]) extension("spring.SpringCode").getEnumConstants())
             .flatMap(Stream::of)

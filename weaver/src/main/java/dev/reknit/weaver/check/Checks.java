@@ -1,7 +1,5 @@
 package dev.reknit.weaver.check;
 
-import dev.reknit.Step;
-import dev.reknit.Workflow;
 import dev.reknit.Atomic;
 import dev.reknit.BackedUp;
 import dev.reknit.Bulkhead;
@@ -20,7 +18,9 @@ import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.Retry;
+import dev.reknit.Step;
 import dev.reknit.Timeout;
+import dev.reknit.Workflow;
 import java.lang.annotation.Annotation;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +46,9 @@ public final class Checks {
             Map.entry(Redundant.class, new RedundantCheck()),
             Map.entry(Replicated.class, new ReplicatedCheck()),
             Map.entry(Retry.class, new RetryCheck()),
-            Map.entry(Step.class, new StepCheck()), Map.entry(Timeout.class, new TimeoutCheck()), Map.entry(Workflow.class, new WorkflowCheck()));
+            Map.entry(Step.class, new StepCheck()),
+            Map.entry(Timeout.class, new TimeoutCheck()),
+            Map.entry(Workflow.class, new WorkflowCheck()));
 
     private Checks() {}
 

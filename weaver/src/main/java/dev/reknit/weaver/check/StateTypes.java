@@ -35,6 +35,16 @@ public record StateTypes(Set<String> declared, Set<String> inherited, Set<String
         return new StateTypes(walk.declared(), walk.inherited(), walk.enums());
     }
 
-/** Returns the types that the parameters and results of methods lead to. */
-public static StateTypes ofCalls(List<MethodModel> methods, ClassIndex index) { StateWalk walk = StateWalk.captured(new Types(index)); for (MethodModel each : methods) { walk.arguments(each, ""); if (each.descriptor().endsWith(";")) { walk.arguments(each.takingResult(), ""); } } walk.obstacles(); return new StateTypes(walk.declared(), walk.inherited(), walk.enums()); }
+    /** Returns the types that the parameters and results of methods lead to. */
+    public static StateTypes ofCalls(List<MethodModel> methods, ClassIndex index) {
+        StateWalk walk = StateWalk.captured(new Types(index));
+        for (MethodModel each : methods) {
+            walk.arguments(each, "");
+            if (each.descriptor().endsWith(";")) {
+                walk.arguments(each.takingResult(), "");
+            }
+        }
+        walk.obstacles();
+        return new StateTypes(walk.declared(), walk.inherited(), walk.enums());
+    }
 }

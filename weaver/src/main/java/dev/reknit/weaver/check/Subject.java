@@ -1,12 +1,12 @@
 package dev.reknit.weaver.check;
 
-import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.WorkflowMethods;
 import java.util.Objects;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +102,10 @@ public record Subject(
         return new Types(index);
     }
 
-/** Whether the method is a step of workflows, or the undo method of one. */
-boolean isStep() { return hasPolicy(WorkflowMethods.STEP) || (method != null && type.methods().stream().anyMatch(each -> WorkflowMethods.undoes(guarded(), each))); }
+    /** Whether the method is a step of workflows, or the undo method of one. */
+    boolean isStep() {
+        return hasPolicy(WorkflowMethods.STEP)
+                || (method != null
+                        && type.methods().stream().anyMatch(each -> WorkflowMethods.undoes(guarded(), each)));
+    }
 }

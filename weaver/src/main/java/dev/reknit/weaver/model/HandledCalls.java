@@ -3,10 +3,10 @@ package dev.reknit.weaver.model;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the names of the methods that are called where a handler would see an error: finally blocks included. */
 public final class HandledCalls extends MethodVisitor {

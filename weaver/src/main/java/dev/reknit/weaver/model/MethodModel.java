@@ -68,12 +68,24 @@ public record MethodModel(
     }
 
     /** The same but for the types of its parameters and its result. */
-    public MethodModel with(String otherDescriptor) { return with(otherDescriptor, signature); }
+    public MethodModel with(String otherDescriptor) {
+        return with(otherDescriptor, signature);
+    }
 
-/** Returns a method whose only parameter has the type of this one's result. */
-public MethodModel takingResult() { String result = "\\(.*\\)([^^]*).*"; return with(descriptor.replaceFirst(result, "($1)V"), signature == null ? null : signature.replaceFirst(result, "($1)V")); }
+    /** Returns a method whose only parameter has the type of this one's result. */
+    public MethodModel takingResult() {
+        String result = "\\(.*\\)([^^]*).*";
+        return with(
+                descriptor.replaceFirst(result, "($1)V"),
+                signature == null ? null : signature.replaceFirst(result, "($1)V"));
+    }
 
-private MethodModel with(String otherDescriptor, @Nullable String otherSignature) { return new MethodModel(access, name, otherDescriptor, otherSignature,
+    private MethodModel with(String otherDescriptor, @Nullable String otherSignature) {
+        return new MethodModel(
+                access,
+                name,
+                otherDescriptor,
+                otherSignature,
                 exceptions,
                 annotations,
                 keys,

@@ -16,7 +16,8 @@ public final class WorkflowMethods {
 
     /** Returns whether a method is a workflow but no step, so that its body is replayed. */
     public static boolean isReplayed(MethodModel method) {
-        return method.annotation(WORKFLOW).isPresent() && method.annotation(STEP).isEmpty();
+        return method.annotation(WORKFLOW).isPresent()
+                && method.annotation(STEP).isEmpty();
     }
 
     /** Returns the workflows and steps of a class. */
@@ -33,11 +34,13 @@ public final class WorkflowMethods {
     /** Returns whether a method is the one that a step names as its undo method. */
     public static boolean undoes(MethodModel method, MethodModel step) {
         Optional<AnnotationModel> annotation = step.annotation(STEP);
-        if (annotation.isEmpty() || !method.name().equals(annotation.get().values().get("undo"))) {
+        if (annotation.isEmpty()
+                || !method.name().equals(annotation.get().values().get("undo"))) {
             return false;
         }
         String parameters = step.descriptor().substring(0, step.descriptor().indexOf(')'));
         return (method.isStatic() || !step.isStatic())
-                && (method.descriptor().startsWith(parameters + ")") || method.descriptor().startsWith(parameters + "Ljava/util/Optional;)"));
+                && (method.descriptor().startsWith(parameters + ")")
+                        || method.descriptor().startsWith(parameters + "Ljava/util/Optional;)"));
     }
 }

@@ -1,12 +1,11 @@
 package dev.reknit.weaver.rewrite;
 
-import java.util.TreeSet;
-import dev.reknit.weaver.model.HandledCalls;
 import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.HandledCalls;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.select.ClassPlan;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import net.bytebuddy.jar.asm.ClassReader;
@@ -54,8 +54,8 @@ public final class ClassRewriter extends ClassVisitor {
     private final Map<FieldModel, Constant> redundantFields = new LinkedHashMap<>();
     private final Set<String> plainReads;
 
-/** For each workflow, the methods whose calls it cannot leave without running a handler. */
-private final Map<String, Set<String>> handled = new LinkedHashMap<>();
+    /** For each workflow, the methods whose calls it cannot leave without running a handler. */
+    private final Map<String, Set<String>> handled = new LinkedHashMap<>();
 
     private Function<MethodModel, @Nullable LoggingBody> loggingBodies = method -> null;
     private @Nullable Constant durable;
@@ -294,8 +294,11 @@ private final Map<String, Set<String>> handled = new LinkedHashMap<>();
         } else {
             WrittenGuards.write(method, body);
         }
-        if (method.isWorkflow()) { handled.putIfAbsent(model.name(), new TreeSet<>()); body = new HandledCalls(body, Objects.requireNonNull(handled.get(model.name()))); }
-Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
+        if (method.isWorkflow()) {
+            handled.putIfAbsent(model.name(), new TreeSet<>());
+            body = new HandledCalls(body, Objects.requireNonNull(handled.get(model.name())));
+        }
+        Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
         return new SplitMethod(visible, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
             @Override
             Emitter writeReplacement(MethodVisitor code) {
@@ -366,8 +369,14 @@ Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
         for (Constant each : allConstants()) {
             addField(access, each.field(), each.fieldDescriptor(), null);
         }
-        for (Map.Entry<String, Set<String>> each : handled.entrySet()) { addField(access, Marks.PREFIX + "handled$" + each.getKey(), "Ljava/lang/String;", String.join(";", each.getValue())); }
-if (durable != null) {
+        for (Map.Entry<String, Set<String>> each : handled.entrySet()) {
+            addField(
+                    access,
+                    Marks.PREFIX + "handled$" + each.getKey(),
+                    "Ljava/lang/String;",
+                    String.join(";", each.getValue()));
+        }
+        if (durable != null) {
             addField(access, Marks.CLASSES, "Ljava/lang/String;", durable.member());
             JournalChoice journal = plan.journal();
             if (journal != null && journal.logsEffects()) {

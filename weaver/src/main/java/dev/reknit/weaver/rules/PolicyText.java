@@ -102,13 +102,15 @@ final class PolicyText {
         throw new RuleException("there is no policy " + name
                 + near(
                         name,
-                        Stream.of(PolicyAnnotation.values()).filter(PolicyAnnotation::isConfigurable)
+                        Stream.of(PolicyAnnotation.values())
+                                .filter(PolicyAnnotation::isConfigurable)
                                 .map(each -> each.annotation().getSimpleName()))
                 + "; allowed: " + names());
     }
 
     private static String names() {
-        return Stream.of(PolicyAnnotation.values()).filter(PolicyAnnotation::isConfigurable)
+        return Stream.of(PolicyAnnotation.values())
+                .filter(PolicyAnnotation::isConfigurable)
                 .map(each -> each.annotation().getSimpleName())
                 .collect(Collectors.joining(", "));
     }

@@ -128,7 +128,9 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
     public boolean isExclusive() {
         return values(PolicyAnnotation.LOCKED) != null
                 || values(PolicyAnnotation.LEADER_ONLY) != null
-                || values(PolicyAnnotation.BACKED_UP) != null || isWorkflow() || values(PolicyAnnotation.STEP) != null;
+                || values(PolicyAnnotation.BACKED_UP) != null
+                || isWorkflow()
+                || values(PolicyAnnotation.STEP) != null;
     }
 
     /** Whether the state of the arguments is captured, too. */
@@ -153,6 +155,8 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return null;
     }
 
-/** Whether its calls are runs of a workflow. */
-public boolean isWorkflow() { return values(PolicyAnnotation.WORKFLOW) != null; }
+    /** Whether its calls are runs of a workflow. */
+    public boolean isWorkflow() {
+        return values(PolicyAnnotation.WORKFLOW) != null;
+    }
 }

@@ -36,6 +36,7 @@ public final class PlainReads {
 
     private static boolean isGuarded(ClassPlan plan, MethodModel method) {
         MethodPlan woven = plan.method(method.name(), method.descriptor()).orElse(null);
-        return (woven != null && (woven.hasState() || woven.isWorkflow())) || plan.refusal(method.name(), method.descriptor()) != null;
+        return (woven != null && (woven.hasState() || woven.isWorkflow()))
+                || plan.refusal(method.name(), method.descriptor()) != null;
     }
 }

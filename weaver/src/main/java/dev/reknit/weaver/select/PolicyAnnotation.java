@@ -1,7 +1,5 @@
 package dev.reknit.weaver.select;
 
-import dev.reknit.Step;
-import dev.reknit.Workflow;
 import dev.reknit.Atomic;
 import dev.reknit.BackedUp;
 import dev.reknit.Bulkhead;
@@ -17,14 +15,16 @@ import dev.reknit.Locked;
 import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.Step;
 import dev.reknit.Timeout;
+import dev.reknit.Workflow;
 import java.lang.annotation.Annotation;
 import net.bytebuddy.jar.asm.Type;
 
 /** The annotations that the weaver acts on, in the order in which their policies surround a call. */
 public enum PolicyAnnotation {
-WORKFLOW(Workflow.class, Tier.ATTEMPTS, false, false),
-STEP(Step.class, Tier.ATTEMPTS, false, false),
+    WORKFLOW(Workflow.class, Tier.ATTEMPTS, false, false),
+    STEP(Step.class, Tier.ATTEMPTS, false, false),
     /** {@link LeaderOnly}. */
     LEADER_ONLY(LeaderOnly.class, Tier.ATTEMPTS, false, false),
     /** {@link Fallback}. */
@@ -108,6 +108,8 @@ STEP(Step.class, Tier.ATTEMPTS, false, false),
         return onField;
     }
 
-/** Whether rules and configuration may name it. Replay depends on the steps, so only code declares those. */
-public boolean isConfigurable() { return this != WORKFLOW && this != STEP; }
+    /** Whether rules and configuration may name it. Replay depends on the steps, so only code declares those. */
+    public boolean isConfigurable() {
+        return this != WORKFLOW && this != STEP;
+    }
 }

@@ -1,7 +1,5 @@
 package dev.reknit.weaver.select;
 
-import java.util.Map;
-import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.Classify;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
@@ -23,9 +21,11 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.WorkflowMethods;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,7 +49,8 @@ public final class Selection {
     private final Rules.ForClass rules;
     private final RuleMarks marks;
     private final Set<String> places = new TreeSet<>();
-    private final Origins origins; private final List<MethodModel> steps;
+    private final Origins origins;
+    private final List<MethodModel> steps;
     private final List<MethodPlan> methods = new ArrayList<>();
     private final List<ClassPlan.RefusedMethod> refused = new ArrayList<>();
     private final List<ClassPlan.FieldPlan> fields = new ArrayList<>();
@@ -64,7 +65,8 @@ public final class Selection {
     private Selection(ClassModel type, ClassIndex index, Rules.ForClass rules) {
         this.type = type;
         this.index = index;
-        this.rules = rules; this.steps = WorkflowMethods.of(type);
+        this.rules = rules;
+        this.steps = WorkflowMethods.of(type);
         this.origins = new Origins(type, index);
         this.marks = RuleMarks.of(type);
         this.places.addAll(marks.places());
@@ -268,7 +270,9 @@ public final class Selection {
         if (whole && !acting.isEmpty()) {
             warnOfCallerQuestions(method, acting.get(0));
             methods.add(plan(method, acting));
-        } else if (!whole && (promisesMore(new MethodPlan(method, applied)) || steps.contains(method)) && hasBody(method)) {
+        } else if (!whole
+                && (promisesMore(new MethodPlan(method, applied)) || steps.contains(method))
+                && hasBody(method)) {
             refused.add(Durability.refused(type, method, errors(before)));
         }
     }
@@ -411,8 +415,17 @@ public final class Selection {
                 : MethodPlan.effective(applied);
     }
 
-    private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) { if (WorkflowMethods.isReplayed(method) && !origins.isOn(method, guard)) { return null; // Policies of the class do not apply to a replayed body.
-} if (guard == PolicyAnnotation.STEP && !origins.isOn(method, guard)) { for (MethodModel each : steps) { if (WorkflowMethods.undoes(method, each)) { return applied(guard, new AnnotationModel(guard.descriptor(), Map.of()), Applied.Source.METHOD); } } }
+    private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) {
+        if (WorkflowMethods.isReplayed(method) && !origins.isOn(method, guard)) {
+            return null; // Policies of the class do not apply to a replayed body.
+        }
+        if (guard == PolicyAnnotation.STEP && !origins.isOn(method, guard)) {
+            for (MethodModel each : steps) {
+                if (WorkflowMethods.undoes(method, each)) {
+                    return applied(guard, new AnnotationModel(guard.descriptor(), Map.of()), Applied.Source.METHOD);
+                }
+            }
+        }
         if (guard.tier() == PolicyAnnotation.Tier.QUALIFIER) {
             Applied qualifier = origins.findQualifier(guard, method);
             return qualifier == null ? null : marks.read(method, qualifier);

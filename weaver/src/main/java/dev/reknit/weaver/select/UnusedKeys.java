@@ -52,8 +52,10 @@ final class UnusedKeys {
                 .flatMap(each -> each.applied().stream())
                 .filter(each -> SCOPED.contains(each.guard()))
                 .toList();
-        if (method.annotation(PolicyAnnotation.WORKFLOW.descriptor()).isPresent()) { return false; }
-if (scoped.isEmpty()) {
+        if (method.annotation(PolicyAnnotation.WORKFLOW.descriptor()).isPresent()) {
+            return false;
+        }
+        if (scoped.isEmpty()) {
             // A pool routes by the key of an interface method, which implementations may repeat.
             boolean mayBePooled = type.isInterface() || !type.interfaces().isEmpty();
             return !mayBePooled

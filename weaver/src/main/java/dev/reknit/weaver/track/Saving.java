@@ -1,12 +1,12 @@
 package dev.reknit.weaver.track;
 
-import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.track.NestMembers.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +106,13 @@ final class Saving {
                 .find(known != null && known.classes() != null, AllowedClasses.of(type, methods, index, subtypes));
     }
 
-/** Makes the arguments and results of the workflows and steps of a class saveable. */
-void addRecorded(ClassModel type, OwnedTypes tracked) { List<MethodModel> methods = WorkflowMethods.of(type); if (!methods.isEmpty()) { StateTypes values = StateTypes.ofCalls(methods, index); tracked.add(values); types.add(values); } }
+    /** Makes the arguments and results of the workflows and steps of a class saveable. */
+    void addRecorded(ClassModel type, OwnedTypes tracked) {
+        List<MethodModel> methods = WorkflowMethods.of(type);
+        if (!methods.isEmpty()) {
+            StateTypes values = StateTypes.ofCalls(methods, index);
+            tracked.add(values);
+            types.add(values);
+        }
+    }
 }

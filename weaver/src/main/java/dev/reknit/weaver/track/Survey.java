@@ -72,7 +72,8 @@ public final class Survey {
         try {
             ClassModel type = ClassModelReader.whole(classFile);
             List<MethodModel> methods = plans.checkpointed(type, classFile);
-            boolean durable = plans.isDurable(type); saving.addRecorded(type, types);
+            boolean durable = plans.isDurable(type);
+            saving.addRecorded(type, types);
             if (durable || !methods.isEmpty()) {
                 StateTypes made = StateTypes.of(type, Roots.withArguments(methods), index);
                 types.add(made);

@@ -171,7 +171,8 @@ public final class TrackingDecisions {
      * pass}.
      */
     public @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans) {
-        boolean unused = saving.helpers().offer(classFile); saving.addRecorded(type, types);
+        boolean unused = saving.helpers().offer(classFile);
+        saving.addRecorded(type, types);
         TrackedNest nest = decisions.given(type.name());
         boolean given = nest != null;
         while (!given) {

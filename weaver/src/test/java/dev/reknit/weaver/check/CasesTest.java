@@ -47,7 +47,8 @@ class CasesTest {
             "BulkheadCases",
             "RateLimitCases",
             "LockedCases",
-            "ScopeCases", "WorkflowCases",
+            "ScopeCases",
+            "WorkflowCases",
             "BackedUpCases",
             "ClassifyCases",
             "ReplicatedCases");
@@ -68,7 +69,10 @@ class CasesTest {
             "Locked.minHoldUnit",
             "RateLimit.onOutage",
             "RateLimit.shared",
-            "Retry.budget", "Step.name", "Workflow.name", "Workflow.store"); // any value will do
+            "Retry.budget",
+            "Step.name",
+            "Workflow.name",
+            "Workflow.store"); // any value will do
 
     /** Annotations that are checked as those of a class. */
     private static final Set<String> OF_OBJECTS = Set.of("Checkpointed", "FormerNames", "Redundant", "Replicated");

@@ -1,11 +1,13 @@
 package dev.reknit.workflow.internal;
 
-import java.util.Set;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.SystemTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -13,10 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import dev.reknit.runtime.time.Daemons;
-import dev.reknit.runtime.time.SystemTime;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** The background work for one store: claims due runs for a bounded pool, and purges expired ones. Thread-safe. */
 final class Engine {
@@ -30,7 +30,8 @@ final class Engine {
     final Environment environment;
     final RunStore store;
     final Map<String, Served> served = new ConcurrentHashMap<>();
-    final Set<Operation> warned = ConcurrentHashMap.newKeySet();private final String name;
+    final Set<Operation> warned = ConcurrentHashMap.newKeySet();
+    private final String name;
     private final Monitoring monitoring;
     private final Semaphore idle = new Semaphore(WORKERS);
     private final Semaphore wakeups = new Semaphore(0);
@@ -49,7 +50,8 @@ final class Engine {
         this.store = store;
         this.environment = environment;
         monitoring = new Monitoring(name, store, environment);
-        workers = new ThreadPoolExecutor(WORKERS, WORKERS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> thread("worker", task));
+        workers = new ThreadPoolExecutor(
+                WORKERS, WORKERS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> thread("worker", task));
         workers.allowCoreThreadTimeOut(true);
         poller = thread("poller", this::poll);
         poller.start();
@@ -75,9 +77,12 @@ final class Engine {
                     upkeep();
                 }
             } catch (InterruptedException | RuntimeException | Error failure) {
-                report(failure); } } }
+                report(failure);
+            }
+        }
+    }
 
- private void claim() {
+    private void claim() {
         Map<String, Served> ready = new HashMap<>(served);
         ready.values().removeIf(each -> !each.resumed || each.isStopping());
         if (ready.isEmpty() || idle.availablePermits() == 0) {
@@ -99,9 +104,14 @@ final class Engine {
     }
 
     private void upkeep() {
-        long now = store.now(); if (now < nextUpkeep || served.isEmpty()) { return; } if (store.purge(PURGE_BATCH) < PURGE_BATCH) {
+        long now = store.now();
+        if (now < nextUpkeep || served.isEmpty()) {
+            return;
+        }
+        if (store.purge(PURGE_BATCH) < PURGE_BATCH) {
             monitoring.refresh(nextUpkeep == 0 ? any -> true : served::containsKey);
-            nextUpkeep = now + UPKEEP_MILLIS; } else {
+            nextUpkeep = now + UPKEEP_MILLIS;
+        } else {
             wake();
         }
     }
@@ -112,7 +122,8 @@ final class Engine {
 
     void release(StoredRun run, Halt halt) {
         try {
-            StoredRun current = halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
+            StoredRun current =
+                    halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
             if (current != null && current.isActive()) { // An end whose answer was lost must stay.
                 store.release(run, halt.state, halt.due, halt.reason, null);
             }
@@ -169,7 +180,9 @@ final class Engine {
 
     private static void awaitShutdown(BooleanSupplier done) {
         long began = System.nanoTime();
-        while (!done.getAsBoolean() && System.nanoTime() - began < DRAIN_NANOS && !Thread.currentThread().isInterrupted()) {
+        while (!done.getAsBoolean()
+                && System.nanoTime() - began < DRAIN_NANOS
+                && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
         }
     }
@@ -183,7 +196,9 @@ final class Engine {
         wake();
         List<Served> all = List.copyOf(served.values());
         all.forEach(each -> each.closed = true);
-        awaitShutdown(() -> !poller.isAlive() && idle.availablePermits() == WORKERS && all.stream().allMatch(each -> each.executions.get() == 0));
+        awaitShutdown(() -> !poller.isAlive()
+                && idle.availablePermits() == WORKERS
+                && all.stream().allMatch(each -> each.executions.get() == 0));
         workers.shutdown();
         monitoring.close();
         store.close();

@@ -4,7 +4,11 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Parts;
 import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.Stores;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import java.lang.reflect.Method;
@@ -16,16 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.atomic.Deciders;
-import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.runtime.store.Stores;
 
 /**
  * The engines of an environment, one for each store. A woven call arrives from {@link WorkflowLayers}; {@code Served}
@@ -50,14 +50,20 @@ public final class Engines {
     }
 
     /** A test with its own environment also reaches the workflows that a container serves. */
-private static Map<String, Engine> visible() { Map<String, Engine> own = current().engines; return own.isEmpty() ? Environment.system().part(Engines.class, Engines::new).engines : own; }
+    private static Map<String, Engine> visible() {
+        Map<String, Engine> own = current().engines;
+        return own.isEmpty() ? Environment.system().part(Engines.class, Engines::new).engines : own;
+    }
 
-/** Registers the receiver of workflows: an object, or a class for static methods. */
+    /** Registers the receiver of workflows: an object, or a class for static methods. */
     public static Registration register(Object receiver) {
         Class<?> type = receiver instanceof Class<?> given ? given : receiver.getClass();
-        List<Method> methods = workflows(type).filter(each -> receiver != type || Modifier.isStatic(each.getModifiers())).toList();
+        List<Method> methods = workflows(type)
+                .filter(each -> receiver != type || Modifier.isStatic(each.getModifiers()))
+                .toList();
         if (methods.isEmpty()) {
-            throw new IllegalArgumentException(type.getName() + " has no @Workflow method to serve. Pass an object that has one, or a class with a static one");
+            throw new IllegalArgumentException(type.getName()
+                    + " has no @Workflow method to serve. Pass an object that has one, or a class with a static one");
         }
         return current().register(receiver, methods);
     }
@@ -66,13 +72,16 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
         Map<String, Served> all = new LinkedHashMap<>();
         for (Method method : methods) {
             if (!Declared.of(method).isWoven()) {
-                throw new IllegalStateException(method + " is not woven, so its runs would not be recorded. Weave it with Reknit's build plugin, or start with its agent");
+                throw new IllegalStateException(
+                        method
+                                + " is not woven, so its runs would not be recorded. Weave it with Reknit's build plugin, or start with its agent");
             }
             Operation operation = Operation.of(method);
             Engine engine = engine(operation.workflow().store(), operation.values.loader);
             Served other = all.getOrDefault(operation.versionedName(), engine.served.get(operation.versionedName()));
             if (other != null && (other.receiver != receiver || !other.operation.method.equals(method))) {
-                throw new IllegalStateException("The workflow " + operation.versionedName() + " is already served by " + other.operation.method + ". Serve one receiver, or choose another name or version");
+                throw new IllegalStateException("The workflow " + operation.versionedName() + " is already served by "
+                        + other.operation.method + ". Serve one receiver, or choose another name or version");
             }
             all.put(operation.versionedName(), other != null ? other : new Served(engine, operation, receiver));
         }
@@ -87,9 +96,13 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
 
     private static Stream<Method> workflows(Class<?> type) {
         Set<List<Object>> seen = new HashSet<>();
-        Stream<Method> declared = Stream.<Class<?>>iterate(type, each -> each != null && each != Object.class, Class::getSuperclass).flatMap(each -> Stream.of(each.getDeclaredMethods()));
+        Stream<Method> declared = Stream.<Class<?>>iterate(
+                        type, each -> each != null && each != Object.class, Class::getSuperclass)
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()));
         return Stream.concat(declared, Stream.of(type.getMethods()).filter(Method::isDefault))
-                .filter(each -> !each.isSynthetic() && !Modifier.isAbstract(each.getModifiers()) && !each.getName().startsWith("reknit$"))
+                .filter(each -> !each.isSynthetic()
+                        && !Modifier.isAbstract(each.getModifiers())
+                        && !each.getName().startsWith("reknit$"))
                 .filter(each -> Declared.of(each).annotation(Workflow.class) != null)
                 .filter(each -> seen.add(List.of(each.getName(), List.of(each.getParameterTypes()))));
     }
@@ -113,13 +126,14 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
             stores.named(name, loader);
             return new FolderRunStore(name);
         }
-        for (RunStoreProvider each : ServiceLoader.load(RunStoreProvider.class, Engines.class.getClassLoader())) {
+        for (RunStoreProvider each : Parts.of(RunStoreProvider.class, loader)) {
             RunStore store = each.open(name);
             if (store != null) {
                 return store;
             }
         }
-        throw new IllegalStateException("The store " + name + " cannot hold workflows. Use a folder, an unshared database or shared PostgreSQL");
+        throw new IllegalStateException("The store " + name
+                + " cannot hold workflows. Use a folder, an unshared database or shared PostgreSQL");
     }
 
     private synchronized void close() {
@@ -133,16 +147,22 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
     static @Nullable Object call(Operation workflow, @Nullable Object self, @Nullable Object[] arguments) {
         Engine engine = visible().get(workflow.workflow().store());
         Served served = engine == null ? null : engine.served.get(workflow.versionedName());
-        if (served == null || (self != null && self != served.receiver) || !served.operation.method.equals(workflow.method)) {
-            throw new RefusedCallException(workflow.name() + " is called on a receiver that is not served, so its run could not resume. Pass the receiver to Workflows.serve first");
+        if (served == null
+                || (self != null && self != served.receiver)
+                || !served.operation.method.equals(workflow.method)) {
+            throw new RefusedCallException(
+                    workflow.name()
+                            + " is called on a receiver that is not served, so its run could not resume. Pass the receiver to Workflows.serve first");
         }
         if (inBody()) {
-            throw new RefusedCallException(workflow.name() + " is called by the body of a workflow. Use Workflows.start in a step");
+            throw new RefusedCallException(
+                    workflow.name() + " is called by the body of a workflow. Use Workflows.start in a step");
         }
         List<WorkflowRun> started = STARTED.get();
         if (started == null) {
             if (UndoLog.current() != null || inTransaction()) {
-                throw new RefusedCallException(workflow.name() + " is called in a transaction, which cannot roll back its steps. Use Workflows.start");
+                throw new RefusedCallException(workflow.name()
+                        + " is called in a transaction, which cannot roll back its steps. Use Workflows.start");
             }
             return served.begin(arguments, true).await(Long.MAX_VALUE, true);
         }
@@ -150,7 +170,9 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
             throw new RefusedCallException("Workflows.start has already started a run. Call it once for each");
         }
         if (!inOwnTransaction() && (UndoLog.current() != null || inTransaction())) {
-            throw new RefusedCallException("The start of " + workflow.name() + " cannot commit with the surrounding call. Use an @Atomic method, or a transaction of an AtomicDataSource");
+            throw new RefusedCallException(
+                    "The start of " + workflow.name()
+                            + " cannot commit with the surrounding call. Use an @Atomic method, or a transaction of an AtomicDataSource");
         }
         started.add(served.begin(arguments, false));
         served.engine.wake();
@@ -162,13 +184,15 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
     }
 
     private static boolean inOwnTransaction() {
-        return AtomicUnit.current() != null || Deciders.of(Environment.current()).current() != null;
+        return AtomicUnit.current() != null
+                || Deciders.of(Environment.current()).current() != null;
     }
 
     /** Implements {@link Workflows#start}. */
     public static WorkflowRun start(Workflows.Call call) {
         if (inBody()) {
-            throw new RefusedCallException("Workflows.start is called by the body of a workflow, so each replay would repeat it. Call it in a step");
+            throw new RefusedCallException(
+                    "Workflows.start is called by the body of a workflow, so each replay would repeat it. Call it in a step");
         }
         List<WorkflowRun> outer = STARTED.get();
         List<WorkflowRun> started = new ArrayList<>(1);
@@ -181,7 +205,8 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
             STARTED.set(outer);
         }
         if (started.isEmpty()) {
-            throw new IllegalArgumentException("Workflows.start has started nothing. Pass a call of a woven @Workflow method");
+            throw new IllegalArgumentException(
+                    "Workflows.start has started nothing. Pass a call of a woven @Workflow method");
         }
         return started.get(0);
     }
@@ -190,7 +215,8 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
     public static void sleep(Duration duration) {
         Execution execution = Execution.current();
         if (execution == null) {
-            throw new IllegalStateException("Workflows.sleep is called outside of a workflow's body. Call it in a @Workflow method, between steps");
+            throw new IllegalStateException(
+                    "Workflows.sleep is called outside of a workflow's body. Call it in a @Workflow method, between steps");
         }
         execution.sleep(duration);
     }
@@ -202,10 +228,14 @@ private static Map<String, Engine> visible() { Map<String, Engine> own = current
 
     /** Implements {@link Workflows#find}. */
     public static Optional<WorkflowRun> find(String name, Object key) {
-        Served served = visible().values().stream().flatMap(each -> each.served.values().stream())
-                .filter(each -> each.operation.name().equals(name)).findAny()
-                .orElseThrow(() -> new IllegalArgumentException("No workflow " + name + " is served. Use its name, by default Class.method, after Workflows.serve"));
-        return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key))).map(run -> new RunHandle(served, run, null));
+        Served served = visible().values().stream()
+                .flatMap(each -> each.served.values().stream())
+                .filter(each -> each.operation.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException("No workflow " + name
+                        + " is served. Use its name, by default Class.method, after Workflows.serve"));
+        return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
+                .map(run -> new RunHandle(served, run, null));
     }
 
     /** Returns whether a step that this thread calls now is recorded. */

@@ -2,8 +2,11 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,9 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.journal.WorkflowBody;
-import dev.reknit.runtime.state.UndoLog;
-import dev.reknit.workflow.internal.StoredRecord.Kind;
 
 /**
  * One pass of one thread over a run that this process owns. It reads the history in order while the body repeats its
@@ -57,7 +57,8 @@ final class Execution {
 
     /** The end of a body. */
     record Outcome(@Nullable Object value, @Nullable Throwable failure) {
-        @Nullable Object get() {
+        @Nullable
+        Object get() {
             if (failure != null) {
                 throw Engines.<RuntimeException>rethrow(failure);
             }
@@ -85,7 +86,8 @@ final class Execution {
      * @param start the first record if the run is new
      * @return what the caller gets; null if the store knows
      */
-    @Nullable Outcome execute(@Nullable StoredRecord start) {
+    @Nullable
+    Outcome execute(@Nullable StoredRecord start) {
         CURRENT.set(this);
         try {
             if (start != null) {
@@ -116,7 +118,8 @@ final class Execution {
         if (cause == null || cause instanceof FencedException) {
             return null;
         }
-        return new Outcome(null, cause instanceof Error ? cause : RunHandle.unfinished(run, stop.state, stop.reason, cause));
+        return new Outcome(
+                null, cause instanceof Error ? cause : RunHandle.unfinished(run, stop.state, stop.reason, cause));
     }
 
     private void checkProgress() {
@@ -125,10 +128,13 @@ final class Execution {
         }
         long resumptions = Math.min(run.epoch(), history.size());
         if (resumptions > MAX_RESUMPTIONS && !cancelled) {
-            throw block("it was resumed over " + MAX_RESUMPTIONS + " times; let a step start a new run instead of looping", null);
+            throw block(
+                    "it was resumed over " + MAX_RESUMPTIONS + " times; let a step start a new run instead of looping",
+                    null);
         }
         if (resumptions == MAX_RESUMPTIONS / 10) {
-            engine.environment.publish(WorkflowCode.WORKFLOW_REPLAYED_OFTEN.with(run.name(), run.key(), MAX_RESUMPTIONS));
+            engine.environment.publish(
+                    WorkflowCode.WORKFLOW_REPLAYED_OFTEN.with(run.name(), run.key(), MAX_RESUMPTIONS));
         }
     }
 
@@ -248,7 +254,8 @@ final class Execution {
     }
 
     /** Consumes the next record, which must belong to the given call; null at the end of the history. */
-    @Nullable StoredRecord replay(int at, String name, @Nullable Fingerprint arguments) {
+    @Nullable
+    StoredRecord replay(int at, String name, @Nullable Fingerprint arguments) {
         if (index >= history.size()) {
             return null;
         }
@@ -266,7 +273,10 @@ final class Execution {
 
     private Halt mismatch(String found) {
         StoredRecord record = history.get(index);
-        return block("its history has " + record.name() + " at position " + record.position() + ", but the code reaches " + found + "; restore the old code, and give the new code another version", null);
+        return block(
+                "its history has " + record.name() + " at position " + record.position() + ", but the code reaches "
+                        + found + "; restore the old code, and give the new code another version",
+                null);
     }
 
     /** Returns whether an earlier execution may have been in the step that comes next. */
@@ -360,9 +370,13 @@ final class Execution {
 
     /** Halts unless a failed commit has certainly left no record. The next execution reads what became of it. */
     void checkRolledBack(Exception failure, boolean keptInMemory) {
-        boolean unknown = keptInMemory || Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).limit(20)
-                .anyMatch(each -> each instanceof OutcomeUnknownException || each instanceof FencedException
-                        || each instanceof dev.reknit.runtime.store.StoreException && !hasConstraintCause(each));
+        boolean unknown = keptInMemory
+                || Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(20)
+                        .anyMatch(each -> each instanceof OutcomeUnknownException
+                                || each instanceof FencedException
+                                || each instanceof dev.reknit.runtime.store.StoreException
+                                        && !hasConstraintCause(each));
         if (unknown || stored(() -> engine.store.history(run)).size() > index) {
             engine.report(failure);
             throw suspend(STORE_RETRY_MILLIS, failure);
@@ -370,11 +384,20 @@ final class Execution {
     }
 
     private static boolean hasConstraintCause(Throwable failure) {
-        return failure.getCause() instanceof java.sql.SQLException sql && String.valueOf(sql.getSQLState()).startsWith("23");
+        return failure.getCause() instanceof java.sql.SQLException sql
+                && String.valueOf(sql.getSQLState()).startsWith("23");
     }
 
     StoredRecord record(int at, Kind kind, String name, int attempt, @Nullable Throwable failure, byte[] payload) {
-        return new StoredRecord(index, at, kind, name, now(), attempt, failure == null ? "" : failure.getClass().getName(), payload);
+        return new StoredRecord(
+                index,
+                at,
+                kind,
+                name,
+                now(),
+                attempt,
+                failure == null ? "" : failure.getClass().getName(),
+                payload);
     }
 
     StoredRecord append(StoredRecord record) {
@@ -439,7 +462,11 @@ final class Execution {
 
     /** The stored reason names only the class of the cause, whose message may hold application data. */
     Halt block(String reason, @Nullable Throwable cause) {
-        return halt(RunState.BLOCKED, now(), cause == null ? reason : reason + " (" + cause.getClass().getName() + ")", cause);
+        return halt(
+                RunState.BLOCKED,
+                now(),
+                cause == null ? reason : reason + " (" + cause.getClass().getName() + ")",
+                cause);
     }
 
     private Halt suspend(long millis, @Nullable Throwable cause) {

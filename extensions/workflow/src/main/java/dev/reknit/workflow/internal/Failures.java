@@ -1,7 +1,9 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.OpenPackages;
 import dev.reknit.workflow.StepFailedException;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -14,8 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.OpenPackages;
-import java.lang.reflect.Array;
 
 /** Encodes exceptions as class, message, cause and fields, and rebuilds them by their constructors. */
 final class Failures {
@@ -49,7 +49,12 @@ final class Failures {
             fields.put("vendorCode", values.encode(sql.getErrorCode()));
         }
         Throwable cause = failure.getCause();
-        return new @Nullable Object[] {failure.getClass().getName(), message(failure), cause == null || causes == 0 ? null : describe(cause, values, causes - 1), fields};
+        return new @Nullable Object[] {
+            failure.getClass().getName(),
+            message(failure),
+            cause == null || causes == 0 ? null : describe(cause, values, causes - 1),
+            fields
+        };
     }
 
     private static @Nullable String message(Throwable failure) {
@@ -63,7 +68,9 @@ final class Failures {
         for (Class<?> each = type; each != null && !each.getName().startsWith("java."); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && !field.isSynthetic() && field.trySetAccessible()) {
+                if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                        && !field.isSynthetic()
+                        && field.trySetAccessible()) {
                     fields.add(field);
                 }
             }
@@ -83,8 +90,13 @@ final class Failures {
         try {
             Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
             ((Map<?, ?>) parts[3]).forEach((field, bytes) -> fields.put(field, values.decode((byte[]) bytes, 0)));
-            Constructor<?>[] constructors = Class.forName(name, false, values.loader).asSubclass(Throwable.class).getDeclaredConstructors();
-            Arrays.sort(constructors, Comparator.<Constructor<?>>comparingInt(each -> -each.getParameterCount()).thenComparing(Constructor::toString));
+            Constructor<?>[] constructors = Class.forName(name, false, values.loader)
+                    .asSubclass(Throwable.class)
+                    .getDeclaredConstructors();
+            Arrays.sort(
+                    constructors,
+                    Comparator.<Constructor<?>>comparingInt(each -> -each.getParameterCount())
+                            .thenComparing(Constructor::toString));
             for (Constructor<?> each : constructors) {
                 for (boolean messageFirst : new boolean[] {true, false}) {
                     List<@Nullable Object> candidates = new ArrayList<>(fields.values());
@@ -108,10 +120,16 @@ final class Failures {
         return closest;
     }
 
-    private static @Nullable Throwable construct(Constructor<?> constructor, List<@Nullable Object> candidates, Map<Object, @Nullable Object> fields, @Nullable Throwable cause) {
+    private static @Nullable Throwable construct(
+            Constructor<?> constructor,
+            List<@Nullable Object> candidates,
+            Map<Object, @Nullable Object> fields,
+            @Nullable Throwable cause) {
         try {
             constructor.setAccessible(true);
-            Throwable made = (Throwable) constructor.newInstance(Stream.of(constructor.getParameterTypes()).map(each -> take(each, candidates)).toArray());
+            Throwable made = (Throwable) constructor.newInstance(Stream.of(constructor.getParameterTypes())
+                    .map(each -> take(each, candidates))
+                    .toArray());
             for (Field each : fields(made.getClass())) {
                 if (fields.containsKey(each.getName())) {
                     each.set(made, fields.get(each.getName()));

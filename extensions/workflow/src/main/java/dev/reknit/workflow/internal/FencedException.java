@@ -1,6 +1,5 @@
 package dev.reknit.workflow.internal;
 
-
 /**
  * The run has another owner or epoch, so nothing was written.
  *

@@ -1,6 +1,8 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.runtime.encoding.Saveable;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,8 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.encoding.Saveable;
-import java.lang.reflect.Array;
 
 /**
  * A hash of arguments that is the same in every process, whatever the order of sets and maps. Objects that are not data,
@@ -47,7 +47,12 @@ record Fingerprint(long value, int classes, int fields) {
     }
 
     byte[] followedBy(byte[] rest) {
-        return ByteBuffer.allocate(BYTES + rest.length).putLong(value).putInt(classes).putInt(fields).put(rest).array();
+        return ByteBuffer.allocate(BYTES + rest.length)
+                .putLong(value)
+                .putInt(classes)
+                .putInt(fields)
+                .put(rest)
+                .array();
     }
 
     private static long mix(long hash, long next) {
@@ -85,9 +90,15 @@ record Fingerprint(long value, int classes, int fields) {
 
         private static boolean isText(Object value) {
             String name = value.getClass().getName();
-            return value instanceof Path || (name.startsWith("java.") && (value instanceof Comparable<?> || value instanceof Number
-                    || value instanceof Locale || value instanceof java.util.Currency || value instanceof java.util.BitSet
-                    || name.startsWith("java.time.") || (name.startsWith("java.util.Optional") && !(value instanceof Optional<?>))));
+            return value instanceof Path
+                    || (name.startsWith("java.")
+                            && (value instanceof Comparable<?>
+                                    || value instanceof Number
+                                    || value instanceof Locale
+                                    || value instanceof java.util.Currency
+                                    || value instanceof java.util.BitSet
+                                    || name.startsWith("java.time.")
+                                    || (name.startsWith("java.util.Optional") && !(value instanceof Optional<?>))));
         }
 
         private long ofParts(Object value, int depth) {
@@ -95,14 +106,22 @@ record Fingerprint(long value, int classes, int fields) {
             if (value instanceof Optional<?> optional) {
                 return hash(optional.orElse(null), depth);
             } else if (value instanceof Map<?, ?> map) {
-                return map.entrySet().stream().mapToLong(each -> mix(hash(each.getKey(), depth), hash(each.getValue(), depth))).sum();
+                return map.entrySet().stream()
+                        .mapToLong(each -> mix(hash(each.getKey(), depth), hash(each.getValue(), depth)))
+                        .sum();
             } else if (value instanceof Collection<?> all) {
                 var hashes = all.stream().mapToLong(each -> hash(each, depth));
-                return all instanceof List<?> || all instanceof Deque<?> ? hashes.reduce(1, Fingerprint::mix) : hashes.sum();
+                return all instanceof List<?> || all instanceof Deque<?>
+                        ? hashes.reduce(1, Fingerprint::mix)
+                        : hashes.sum();
             } else if (type.isArray()) {
-                return IntStream.range(0, Array.getLength(value)).mapToLong(i -> hash(Array.get(value, i), depth)).reduce(1, Fingerprint::mix);
+                return IntStream.range(0, Array.getLength(value))
+                        .mapToLong(i -> hash(Array.get(value, i), depth))
+                        .reduce(1, Fingerprint::mix);
             }
-            return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class)) ? ofFields(value, depth) : 0;
+            return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class))
+                    ? ofFields(value, depth)
+                    : 0;
         }
 
         private long ofFields(Object value, int depth) {

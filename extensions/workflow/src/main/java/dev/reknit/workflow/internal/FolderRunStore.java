@@ -1,6 +1,8 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.time.Clock;
 import dev.reknit.workflow.RunState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,8 +20,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.durable.Checkpoints;
-import dev.reknit.runtime.time.Clock;
 
 /**
  * Holds runs in a few durable objects of a store that one process owns. Queues in memory say when to look at a run. They
@@ -30,8 +30,11 @@ import dev.reknit.runtime.time.Clock;
 public final class FolderRunStore implements RunStore {
     private static final int SHARDS = 16;
     private static final String ENDED = "";
-    private static final Comparator<StoredRun> BY_KEY = Comparator.comparing(StoredRun::name).thenComparing(StoredRun::key);
-    private static final Comparator<StoredRun> BY_DUE = Comparator.comparingLong(StoredRun::due).thenComparing(StoredRun::id).thenComparingLong(StoredRun::epoch);
+    private static final Comparator<StoredRun> BY_KEY =
+            Comparator.comparing(StoredRun::name).thenComparing(StoredRun::key);
+    private static final Comparator<StoredRun> BY_DUE = Comparator.comparingLong(StoredRun::due)
+            .thenComparing(StoredRun::id)
+            .thenComparingLong(StoredRun::epoch);
 
     private final UUID session = UUID.randomUUID();
     private final Clock clock = Environment.current().clock();
@@ -103,7 +106,19 @@ public final class FolderRunStore implements RunStore {
     }
 
     private static StoredRun changed(StoredRun run, RunState state, long due, long epoch, int claims, String reason) {
-        return new StoredRun(run.name(), run.key(), run.id(), run.version(), state, run.created(), due, run.keep(), epoch, claims, run.cancelled(), reason);
+        return new StoredRun(
+                run.name(),
+                run.key(),
+                run.id(),
+                run.version(),
+                state,
+                run.created(),
+                due,
+                run.keep(),
+                epoch,
+                claims,
+                run.cancelled(),
+                reason);
     }
 
     private static @Nullable StoredRun current(RunShard shard, StoredRun run) {
@@ -164,13 +179,18 @@ public final class FolderRunStore implements RunStore {
     public List<StoredRun> claim(Set<String> workflows, int limit) {
         List<StoredRun> claimed = new ArrayList<>();
         while (!paused && claimed.size() < limit) {
-            StoredRun next = workflows.stream().flatMap(each -> due(each, 1).toList().stream()).min(BY_DUE).orElse(null);
+            StoredRun next = workflows.stream()
+                    .flatMap(each -> due(each, 1).toList().stream())
+                    .min(BY_DUE)
+                    .orElse(null);
             if (next == null) {
                 break;
             }
             queue(next.workflow()).remove(next);
             try {
-                shard(next.key()).change(shard -> take(shard, current(shard, next))).ifPresent(claimed::add);
+                shard(next.key())
+                        .change(shard -> take(shard, current(shard, next)))
+                        .ifPresent(claimed::add);
             } catch (RuntimeException failure) {
                 enqueue(next);
                 if (claimed.isEmpty()) {
@@ -184,7 +204,11 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRun claim(String name, String key) {
-        return paused ? null : shard(key).change(shard -> take(shard, shard.get(id(name, key)))).orElse(null);
+        return paused
+                ? null
+                : shard(key)
+                        .change(shard -> take(shard, shard.get(id(name, key))))
+                        .orElse(null);
     }
 
     private Optional<StoredRun> take(RunShard shard, @Nullable StoredRun run) {
@@ -196,12 +220,15 @@ public final class FolderRunStore implements RunStore {
             return Optional.empty();
         }
         RunState state = run.state() == RunState.WAITING ? RunState.RUNNING : run.state();
-        return Optional.of(put(shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, run.reason()), true));
+        return Optional.of(
+                put(shard, changed(run, state, run.due(), run.epoch() + 1, run.claims() + 1, run.reason()), true));
     }
 
     @Override
     public @Nullable StoredRun find(String name, String key) {
-        return shard(key).read(shard -> Optional.ofNullable(shard.get(id(name, key)))).orElse(null);
+        return shard(key)
+                .read(shard -> Optional.ofNullable(shard.get(id(name, key))))
+                .orElse(null);
     }
 
     @Override
@@ -212,10 +239,13 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
-    public List<StoredRun> list(@Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
+    public List<StoredRun> list(
+            @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
         NavigableSet<StoredRun> page = new TreeSet<>(BY_KEY);
         forEach(run -> {
-            int order = run.name().equals(afterName) ? run.key().compareTo(afterKey) : run.name().compareTo(afterName);
+            int order = run.name().equals(afterName)
+                    ? run.key().compareTo(afterKey)
+                    : run.name().compareTo(afterName);
             if (order > 0 && (name == null || name.equals(run.name())) && (state == null || state == run.state())) {
                 page.add(run);
                 if (page.size() > limit) {
@@ -229,8 +259,15 @@ public final class FolderRunStore implements RunStore {
     @Override
     public List<Count> counts() {
         Map<String, Count> counts = new TreeMap<>();
-        forEach(run -> counts.merge(run.workflow() + run.state(), new Count(run.name(), run.version(), run.state(), 1, run.due()),
-                (sum, one) -> new Count(sum.name(), sum.version(), sum.state(), sum.runs() + 1, Math.min(sum.oldestDue(), one.oldestDue()))));
+        forEach(run -> counts.merge(
+                run.workflow() + run.state(),
+                new Count(run.name(), run.version(), run.state(), 1, run.due()),
+                (sum, one) -> new Count(
+                        sum.name(),
+                        sum.version(),
+                        sum.state(),
+                        sum.runs() + 1,
+                        Math.min(sum.oldestDue(), one.oldestDue()))));
         return List.copyOf(counts.values());
     }
 
@@ -242,7 +279,22 @@ public final class FolderRunStore implements RunStore {
                 return false;
             }
             long due = run.state() == RunState.WAITING ? now() : run.due();
-            put(shard, new StoredRun(run.name(), run.key(), run.id(), run.version(), run.state(), run.created(), due, run.keep(), run.epoch(), run.claims(), true, run.reason()), shard.isOwned(run, session));
+            put(
+                    shard,
+                    new StoredRun(
+                            run.name(),
+                            run.key(),
+                            run.id(),
+                            run.version(),
+                            run.state(),
+                            run.created(),
+                            due,
+                            run.keep(),
+                            run.epoch(),
+                            run.claims(),
+                            true,
+                            run.reason()),
+                    shard.isOwned(run, session));
             return true;
         });
     }
@@ -277,8 +329,13 @@ public final class FolderRunStore implements RunStore {
     @Override
     public int purge(int limit) {
         int purged = 0;
-        for (var batch : due(ENDED, limit).collect(Collectors.groupingBy(each -> shard(each.key()))).entrySet()) {
-            purged += batch.getKey().change(shard -> batch.getValue().stream().mapToInt(each -> remove(shard, each, each.due()) ? 1 : 0).sum());
+        for (var batch : due(ENDED, limit)
+                .collect(Collectors.groupingBy(each -> shard(each.key())))
+                .entrySet()) {
+            purged += batch.getKey()
+                    .change(shard -> batch.getValue().stream()
+                            .mapToInt(each -> remove(shard, each, each.due()) ? 1 : 0)
+                            .sum());
             batch.getValue().forEach(queue(ENDED)::remove);
         }
         return purged;

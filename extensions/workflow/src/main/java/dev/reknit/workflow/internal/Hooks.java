@@ -28,7 +28,8 @@ public final class Hooks {
     @FunctionalInterface
     public interface Around {
         /** Calls the attempt, and returns its result. */
-        @Nullable Object around(@Nullable Object self, Method method, Callable<@Nullable Object> attempt) throws Exception;
+        @Nullable
+        Object around(@Nullable Object self, Method method, Callable<@Nullable Object> attempt) throws Exception;
     }
 
     /** An error from it drops the execution as a crash would, and reaches the caller. The next call replays. */

@@ -1,25 +1,35 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.metrics.MeterSet;
+import dev.reknit.runtime.metrics.MeterType;
 import dev.reknit.workflow.RunState;
+import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.metrics.MeterSet;
-import dev.reknit.runtime.metrics.MeterType;
-import java.lang.management.ManagementFactory;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import org.jspecify.annotations.Nullable;
 
 /** The meters and the MXBean of one store's runs. Meters read the counts of the latest refresh. */
 final class Monitoring {
     private static final long UNSERVED_MILLIS = 60_000;
-    private static final MeterType RUNS = new MeterType("ft.workflow.runs", MeterType.Kind.GAUGE, MeterType.Unit.NONE, List.of("store", "workflow", "version", "state"), "Retained runs");
-    private static final MeterType OVERDUE = new MeterType("ft.workflow.overdue", MeterType.Kind.GAUGE, MeterType.Unit.NANOSECONDS, List.of("store"), "Time for which the oldest waiting run has been due");
+    private static final MeterType RUNS = new MeterType(
+            "ft.workflow.runs",
+            MeterType.Kind.GAUGE,
+            MeterType.Unit.NONE,
+            List.of("store", "workflow", "version", "state"),
+            "Retained runs");
+    private static final MeterType OVERDUE = new MeterType(
+            "ft.workflow.overdue",
+            MeterType.Kind.GAUGE,
+            MeterType.Unit.NANOSECONDS,
+            List.of("store"),
+            "Time for which the oldest waiting run has been due");
 
     private final RunStore store;
     private final Environment environment;
@@ -34,8 +44,11 @@ final class Monitoring {
         meters = new MeterSet(environment.metrics(), name);
         if (environment == Environment.system() && !"false".equals(System.getProperty("reknit/jmx/enabled"))) {
             try {
-                ObjectName id = new ObjectName("dev.reknit:type=Workflows,name=" + (name.matches("[\\w.-]+") ? name : ObjectName.quote(name)));
-                bean = ManagementFactory.getPlatformMBeanServer().registerMBean(new Operations(store), id).getObjectName();
+                ObjectName id = new ObjectName(
+                        "dev.reknit:type=Workflows,name=" + (name.matches("[\\w.-]+") ? name : ObjectName.quote(name)));
+                bean = ManagementFactory.getPlatformMBeanServer()
+                        .registerMBean(new Operations(store), id)
+                        .getObjectName();
             } catch (JMException failure) {
                 environment.publish(WorkflowCode.WORKFLOW_BEAN_FAILED.with(name, failure));
             }
@@ -46,8 +59,14 @@ final class Monitoring {
         counts = store.counts();
         long overdue = 0;
         for (RunStore.Count count : counts) {
-            meters.gauge(RUNS, () -> current(count), count.name(), Integer.toString(count.version()), count.state().name().toLowerCase(Locale.ROOT));
-            long late = count.state().hasEnded() || count.state() == RunState.BLOCKED ? 0 : store.now() - count.oldestDue();
+            meters.gauge(
+                    RUNS,
+                    () -> current(count),
+                    count.name(),
+                    Integer.toString(count.version()),
+                    count.state().name().toLowerCase(Locale.ROOT));
+            long late =
+                    count.state().hasEnded() || count.state() == RunState.BLOCKED ? 0 : store.now() - count.oldestDue();
             overdue = Math.max(overdue, count.state() == RunState.WAITING ? late : 0);
             String workflow = count.name() + "#" + count.version();
             if (late > UNSERVED_MILLIS && !isServed.test(workflow) && reported.add(workflow)) {
@@ -60,7 +79,11 @@ final class Monitoring {
     }
 
     private long current(RunStore.Count of) {
-        return counts.stream().filter(each -> each.name().equals(of.name()) && each.version() == of.version() && each.state() == of.state()).mapToLong(RunStore.Count::runs).sum();
+        return counts.stream()
+                .filter(each ->
+                        each.name().equals(of.name()) && each.version() == of.version() && each.state() == of.state())
+                .mapToLong(RunStore.Count::runs)
+                .sum();
     }
 
     void close() {

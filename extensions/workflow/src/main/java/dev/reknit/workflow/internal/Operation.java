@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.Atomic;
+import dev.reknit.Classify;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.RefusedCallException;
@@ -8,11 +9,14 @@ import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.config.Durations;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,14 +25,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.Classify;
-import dev.reknit.runtime.OpenPackages;
-import dev.reknit.runtime.config.Durations;
-import java.time.temporal.ChronoUnit;
 
 /** A workflow or step method, with the values of its annotations. Thread-safe. */
 final class Operation {
@@ -43,7 +42,7 @@ final class Operation {
     final Values values;
     final boolean atomic;
     final @Nullable Method undo;
-    
+
     private final @Nullable Workflow workflow;
     private final @Nullable Step step;
     private final int keyIndex;
@@ -56,10 +55,16 @@ final class Operation {
         step = declared.annotation(Step.class);
         atomic = declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null;
         Retry retry = declared.annotation(Retry.class);
-        if (atomic && method.getReturnType() != void.class && ((retry != null && !retry.on().isEmpty()) || declared.annotation(Classify.class) != null)) {
-            throw new RefusedCallException(method + " commits its result, so Retry.on or @Classify cannot reject it. Throw an exception instead");
+        if (atomic
+                && method.getReturnType() != void.class
+                && ((retry != null && !retry.on().isEmpty()) || declared.annotation(Classify.class) != null)) {
+            throw new RefusedCallException(method
+                    + " commits its result, so Retry.on or @Classify cannot reject it. Throw an exception instead");
         }
-        keyIndex = IntStream.range(0, method.getParameterCount()).filter(i -> method.getParameters()[i].isAnnotationPresent(Key.class)).findFirst().orElse(-1);
+        keyIndex = IntStream.range(0, method.getParameterCount())
+                .filter(i -> method.getParameters()[i].isAnnotationPresent(Key.class))
+                .findFirst()
+                .orElse(-1);
         undo = step == null || step.undo().isEmpty() ? null : findUndo(method, step.undo());
         handle = handle(method);
         values = new Values(method);
@@ -95,14 +100,18 @@ final class Operation {
         List<Class<?>> withResult = new ArrayList<>(plain);
         withResult.add(Optional.class);
         return Stream.of(step.getDeclaringClass().getDeclaredMethods())
-                .filter(each -> each.getName().equals(name) && !each.isBridge() && List.of(plain, withResult).contains(List.of(each.getParameterTypes())))
+                .filter(each -> each.getName().equals(name)
+                        && !each.isBridge()
+                        && List.of(plain, withResult).contains(List.of(each.getParameterTypes())))
                 .filter(each -> Declared.of(each).annotation(Step.class) != null)
                 .max(Comparator.comparingInt(Method::getParameterCount))
-                .orElseThrow(() -> new RefusedCallException(step + " has no undo method " + name + ". Declare it in the same class, with the same parameters and @Step"));
+                .orElseThrow(() -> new RefusedCallException(step + " has no undo method " + name
+                        + ". Declare it in the same class, with the same parameters and @Step"));
     }
 
     /** Calls exactly this method, not an override, through its policies. */
-    @Nullable Object invoke(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
+    @Nullable
+    Object invoke(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
         return (Object) handle.invoke(self, arguments);
     }
 
@@ -119,7 +128,9 @@ final class Operation {
     }
 
     String name() {
-        return workflow().name().isEmpty() ? method.getDeclaringClass().getSimpleName() + "." + method.getName() : workflow().name();
+        return workflow().name().isEmpty()
+                ? method.getDeclaringClass().getSimpleName() + "." + method.getName()
+                : workflow().name();
     }
 
     /** Matches {@link StoredRun#workflow}. */
@@ -146,7 +157,9 @@ final class Operation {
         if (key instanceof String || key instanceof Number || key instanceof UUID || key instanceof Character) {
             return key.toString();
         }
-        throw new IllegalArgumentException("The @Key of " + workflow + " is " + (key == null ? "null" : "a " + key.getClass().getName()) + ". Pass a string, a number, a UUID or an enum constant");
+        throw new IllegalArgumentException("The @Key of " + workflow + " is "
+                + (key == null ? "null" : "a " + key.getClass().getName())
+                + ". Pass a string, a number, a UUID or an enum constant");
     }
 
     /** Returns whether this workflow's body has called a method directly, and no handler of it would see an error. */
@@ -164,10 +177,12 @@ final class Operation {
             return false;
         }
         String body = "reknit$" + method.getName();
-        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).walk(frames -> frames
-                .takeWhile(each -> each.getDeclaringClass() != method.getDeclaringClass() || !each.getMethodName().equals(body))
-                .reduce((inner, outer) -> outer)
-                .filter(each -> each.getMethodName().equals(called) && owner.isAssignableFrom(each.getDeclaringClass()))
-                .isPresent());
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.takeWhile(each -> each.getDeclaringClass() != method.getDeclaringClass()
+                                || !each.getMethodName().equals(body))
+                        .reduce((inner, outer) -> outer)
+                        .filter(each ->
+                                each.getMethodName().equals(called) && owner.isAssignableFrom(each.getDeclaringClass()))
+                        .isPresent());
     }
 }

@@ -61,7 +61,10 @@ final class RunHandle implements WorkflowRun {
     }
 
     private WorkflowException missing() {
-        return new WorkflowException("The run " + key() + " of " + name() + " does not exist: its start has not committed, or it has expired or been deleted", null);
+        return new WorkflowException(
+                "The run " + key() + " of " + name()
+                        + " does not exist: its start has not committed, or it has expired or been deleted",
+                null);
     }
 
     @Override
@@ -81,7 +84,8 @@ final class RunHandle implements WorkflowRun {
     }
 
     /** Waits for the outcome. A plain caller also executes the run whenever it can claim it. */
-    @Nullable Object await(long nanos, boolean executes) {
+    @Nullable
+    Object await(long nanos, boolean executes) {
         long began = System.nanoTime();
         Execution.Outcome outcome = known;
         while (outcome == null) {
@@ -120,8 +124,13 @@ final class RunHandle implements WorkflowRun {
         if (ended.state() == RunState.BLOCKED || ended.state() == RunState.CANCELLED) {
             throw unfinished(run, ended.state(), ended.reason(), null);
         }
-        StoredRecord end = store.history(ended).stream().filter(each -> each.kind() == StoredRecord.Kind.END).findAny().orElseThrow(this::missing);
+        StoredRecord end = store.history(ended).stream()
+                .filter(each -> each.kind() == StoredRecord.Kind.END)
+                .findAny()
+                .orElseThrow(this::missing);
         Values values = served.operation.values;
-        return end.error().isEmpty() ? new Execution.Outcome(values.decode(end.payload(), 0), null) : new Execution.Outcome(null, Failures.decode(end.payload(), 0, values));
+        return end.error().isEmpty()
+                ? new Execution.Outcome(values.decode(end.payload(), 0), null)
+                : new Execution.Outcome(null, Failures.decode(end.payload(), 0, values));
     }
 }

@@ -2,8 +2,11 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
+import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.runtime.internal.StoreChoice;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,9 +16,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.JournalMode;
-import dev.reknit.runtime.internal.StoreChoice;
-import java.nio.charset.StandardCharsets;
 
 /** A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and {@link #read}. */
 @Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)
@@ -33,13 +33,30 @@ final class RunShard implements StoreChoice {
     private boolean paused;
 
     /** A record whose payload is immutable, so that no commit has to compare it. */
-    record Entry(int index, int position, StoredRecord.Kind kind, String name, long time, int attempt, String error, String payload) {
+    record Entry(
+            int index,
+            int position,
+            StoredRecord.Kind kind,
+            String name,
+            long time,
+            int attempt,
+            String error,
+            String payload) {
         static Entry of(StoredRecord from) {
-            return new Entry(from.index(), from.position(), from.kind(), from.name(), from.time(), from.attempt(), from.error(), new String(from.payload(), StandardCharsets.ISO_8859_1));
+            return new Entry(
+                    from.index(),
+                    from.position(),
+                    from.kind(),
+                    from.name(),
+                    from.time(),
+                    from.attempt(),
+                    from.error(),
+                    new String(from.payload(), StandardCharsets.ISO_8859_1));
         }
 
         StoredRecord toRecord() {
-            return new StoredRecord(index, position, kind, name, time, attempt, error, payload.getBytes(StandardCharsets.ISO_8859_1));
+            return new StoredRecord(
+                    index, position, kind, name, time, attempt, error, payload.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 
@@ -65,7 +82,8 @@ final class RunShard implements StoreChoice {
         return work.apply(this);
     }
 
-    @Nullable StoredRun get(String id) {
+    @Nullable
+    StoredRun get(String id) {
         return runs.get(id);
     }
 
@@ -78,7 +96,9 @@ final class RunShard implements StoreChoice {
     }
 
     List<StoredRecord> history(StoredRun run) {
-        return records.getOrDefault(run.id(), List.of()).stream().map(Entry::toRecord).toList();
+        return records.getOrDefault(run.id(), List.of()).stream()
+                .map(Entry::toRecord)
+                .toList();
     }
 
     @Journaled

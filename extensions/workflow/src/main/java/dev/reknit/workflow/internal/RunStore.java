@@ -42,10 +42,12 @@ public interface RunStore extends AutoCloseable {
     List<StoredRun> claim(Set<String> workflows, int limit);
 
     /** Takes one run under the same conditions; null if they do not hold. */
-    @Nullable StoredRun claim(String name, String key);
+    @Nullable
+    StoredRun claim(String name, String key);
 
     /** Returns a run; null if there is none. */
-    @Nullable StoredRun find(String name, String key);
+    @Nullable
+    StoredRun find(String name, String key);
 
     /** Returns the records with the run's id, by index. */
     List<StoredRecord> history(StoredRun run);

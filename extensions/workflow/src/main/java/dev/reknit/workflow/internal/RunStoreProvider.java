@@ -9,5 +9,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface RunStoreProvider {
     /** Opens the runs of a configured store; null if it is not of this provider's kind. */
-    @Nullable RunStore open(String store);
+    @Nullable
+    RunStore open(String store);
 }

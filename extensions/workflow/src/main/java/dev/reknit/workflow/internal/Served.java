@@ -1,14 +1,14 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.workflow.RunState;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.internal.ExitHook;
-import dev.reknit.runtime.internal.Host;
-import dev.reknit.runtime.journal.WorkflowBody;
 
 /** One version of a workflow with its receiver. Begins and executes its runs. Thread-safe. */
 final class Served {
@@ -40,7 +40,19 @@ final class Served {
         long now = engine.store.now();
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
         int claims = execute ? 1 : 0;
-        StoredRun fresh = new StoredRun(operation.name(), key, UUID.randomUUID(), operation.workflow().version(), execute ? RunState.RUNNING : RunState.WAITING, now, now, keep, claims, claims, false, "");
+        StoredRun fresh = new StoredRun(
+                operation.name(),
+                key,
+                UUID.randomUUID(),
+                operation.workflow().version(),
+                execute ? RunState.RUNNING : RunState.WAITING,
+                now,
+                now,
+                keep,
+                claims,
+                claims,
+                false,
+                "");
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
         while (true) {
             StoredRun run = insert(fresh, start);
@@ -49,8 +61,10 @@ final class Served {
             }
             List<StoredRecord> history = engine.store.history(run);
             if (!history.isEmpty()) { // Otherwise it was purged just now.
-                if (Fingerprint.of(arguments(history.get(0).payload())).value() != Fingerprint.of(copy).value()) {
-                    throw new RefusedCallException("The run " + key + " of " + run.name() + " exists with other arguments. Repeat the same call, or use a new key");
+                if (Fingerprint.of(arguments(history.get(0).payload())).value()
+                        != Fingerprint.of(copy).value()) {
+                    throw new RefusedCallException("The run " + key + " of " + run.name()
+                            + " exists with other arguments. Repeat the same call, or use a new key");
                 }
                 return new RunHandle(this, run, null);
             }

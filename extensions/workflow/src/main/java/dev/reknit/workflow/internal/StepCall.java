@@ -2,6 +2,9 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.internal.DurableAttempts;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,11 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.Invoker;
-import dev.reknit.runtime.internal.DurableAttempts;
-import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /** One call of a step or undo method in a run: replays its records, or records its attempts and outcome. */
 final class StepCall implements DurableAttempts {
@@ -54,7 +54,8 @@ final class StepCall implements DurableAttempts {
     static String currentKey() {
         StepCall step = CURRENT.get();
         if (step == null) {
-            throw new IllegalStateException("Workflows.stepKey() is called outside of a run's step. Call it in a @Step method that a @Workflow calls");
+            throw new IllegalStateException(
+                    "Workflows.stepKey() is called outside of a run's step. Call it in a @Step method that a @Workflow calls");
         }
         return step.execution.run.id() + "-" + Math.abs(step.position);
     }
@@ -98,7 +99,8 @@ final class StepCall implements DurableAttempts {
         return execution.cancel();
     }
 
-    @Nullable Object attempt(Invoker body, @Nullable Object[] given) throws Exception {
+    @Nullable
+    Object attempt(Invoker body, @Nullable Object[] given) throws Exception {
         Callable<@Nullable Object> plain = () -> {
             try {
                 return body.invoke(self, given);
@@ -132,9 +134,11 @@ final class StepCall implements DurableAttempts {
                 throw new RefusedCallException("The step " + operation.stepName() + " has ended already");
             }
             staged = null;
-            Object result = unit.run(() -> { Object value = hooked(body);
+            Object result = unit.run(() -> {
+                Object value = hooked(body);
                 staged = execution.write(resultRecord(value));
-                return value; });
+                return value;
+            });
             if (unit.isCommitted()) {
                 outcome = execution.written(Objects.requireNonNull(staged));
             }
@@ -196,8 +200,10 @@ final class StepCall implements DurableAttempts {
                 original = failure;
                 outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
             }
-            if ( !fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.warned.add(operation)) {
-                Environment.current().publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(execution.run.name(), operation.stepName()));
+            if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.warned.add(operation)) {
+                Environment.current()
+                        .publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(
+                                execution.run.name(), operation.stepName()));
             }
         } catch (RuntimeException unrecorded) {
             throw execution.block("the outcome of " + operation.stepName() + " cannot be recorded", unrecorded);
@@ -215,11 +221,13 @@ final class StepCall implements DurableAttempts {
     }
 
     private StoredRecord record(Kind kind, @Nullable Throwable failure, byte[] payload) {
-        return execution.record(position, kind, operation.stepName(), failed + 1, failure, fingerprint.followedBy(payload));
+        return execution.record(
+                position, kind, operation.stepName(), failed + 1, failure, fingerprint.followedBy(payload));
     }
 
     /** Returns or throws the decoded outcome, so that the first execution sees what a replay will see. */
-    @Nullable Object deliver() throws Throwable {
+    @Nullable
+    Object deliver() throws Throwable {
         StoredRecord record = Objects.requireNonNull(outcome);
         if (position < 0) {
             return Failures.zero(operation.method.getReturnType());
@@ -256,7 +264,9 @@ final class StepCall implements DurableAttempts {
             }
             Object value = operation.values.decode(record.payload(), Fingerprint.BYTES);
             Class<?> type = operation.method.getReturnType();
-            return record.kind() == Kind.UNSAVED || type == void.class ? value : Failures.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
+            return record.kind() == Kind.UNSAVED || type == void.class
+                    ? value
+                    : Failures.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
         } catch (RuntimeException unreadable) {
             throw execution.block("the outcome of " + operation.stepName() + " cannot be read", unreadable);
         }

@@ -10,7 +10,8 @@ final class StepUnit {
     private boolean committed;
 
     @Atomic
-    @Nullable Object run(Callable<@Nullable Object> work) throws Exception {
+    @Nullable
+    Object run(Callable<@Nullable Object> work) throws Exception {
         Object result = work.call();
         committed = true;
         return result;

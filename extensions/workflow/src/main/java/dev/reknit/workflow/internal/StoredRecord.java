@@ -1,6 +1,5 @@
 package dev.reknit.workflow.internal;
 
-
 /**
  * One entry in the history of a run.
  *
@@ -13,7 +12,8 @@ package dev.reknit.workflow.internal;
  * @param payload application data, opaque to stores
  * @hidden Internal; not part of the API.
  */
-public record StoredRecord(int index, int position, Kind kind, String name, long time, int attempt, String error, byte[] payload) {
+public record StoredRecord(
+        int index, int position, Kind kind, String name, long time, int attempt, String error, byte[] payload) {
     /** The kinds of record. Stores save the name. */
     public enum Kind {
         /** The arguments of the run. */

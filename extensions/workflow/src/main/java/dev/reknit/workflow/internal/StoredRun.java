@@ -15,8 +15,19 @@ import java.util.UUID;
  * @param reason why it is blocked, failed or cancelled; otherwise empty
  * @hidden Internal; not part of the API.
  */
-public record StoredRun(String name, String key, UUID id, int version, RunState state, long created, long due, long keep,
-        long epoch, int claims, boolean cancelled, String reason) {
+public record StoredRun(
+        String name,
+        String key,
+        UUID id,
+        int version,
+        RunState state,
+        long created,
+        long due,
+        long keep,
+        long epoch,
+        int claims,
+        boolean cancelled,
+        String reason) {
     /** Returns the name and version, as {@link RunStore#claim(java.util.Set, int)} takes them. */
     public String workflow() {
         return name + "#" + version;

@@ -1,5 +1,10 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.runtime.encoding.CallDecoding;
+import dev.reknit.runtime.encoding.CallEncoding;
+import dev.reknit.runtime.encoding.CallShape;
+import dev.reknit.runtime.encoding.ClassTable;
+import dev.reknit.runtime.encoding.StateTypes;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -8,23 +13,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.reknit.runtime.encoding.CallDecoding;
-import dev.reknit.runtime.encoding.CallEncoding;
-import dev.reknit.runtime.encoding.CallShape;
-import dev.reknit.runtime.encoding.ClassTable;
-import dev.reknit.runtime.encoding.StateTypes;
 
 /** Encodes the values of one method, each with the descriptions of its classes. Thread-safe. */
 final class Values {
     private static final int MAX_BYTES = 1 << 20;
-    private static final CallShape VALUE = CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
+    private static final CallShape VALUE =
+            CallShape.of("a recorded value", List.of("value"), List.of("Ljava/lang/Object;"));
 
     final @Nullable ClassLoader loader;
     private final StateTypes types;
 
     Values(Method method) {
         loader = method.getDeclaringClass().getClassLoader();
-        List<String> names = Stream.concat(Stream.of(method.getGenericReturnType()), Stream.of(method.getGenericParameterTypes()))
+        List<String> names = Stream.concat(
+                        Stream.of(method.getGenericReturnType()), Stream.of(method.getGenericParameterTypes()))
                 .flatMap(each -> Stream.of(each.getTypeName().split("[<>,?\\[\\] ]+")))
                 .filter(each -> !each.startsWith("java."))
                 .toList();
@@ -43,13 +45,19 @@ final class Values {
         encoding.begin().putReference(value);
         int length = encoding.end((object, number) -> false);
         if (length > MAX_BYTES) {
-            throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES + "; store it elsewhere, and use its key");
+            throw new IllegalArgumentException("a value of " + length + " bytes exceeds the limit of " + MAX_BYTES
+                    + "; store it elsewhere, and use its key");
         }
         byte[] described = classes.describe(0);
-        return ByteBuffer.allocate(Integer.BYTES + described.length + length).putInt(described.length).put(described).put(encoding.bytes(), 0, length).array();
+        return ByteBuffer.allocate(Integer.BYTES + described.length + length)
+                .putInt(described.length)
+                .put(described)
+                .put(encoding.bytes(), 0, length)
+                .array();
     }
 
-    @Nullable Object decode(byte[] bytes, int from) {
+    @Nullable
+    Object decode(byte[] bytes, int from) {
         if (from == bytes.length) {
             return null;
         }
@@ -64,7 +72,8 @@ final class Values {
     }
 
     /** Returns a deep copy, or the value itself if it is not data. */
-    @Nullable Object copy(@Nullable Object value) {
+    @Nullable
+    Object copy(@Nullable Object value) {
         try {
             return decode(encode(value), 0);
         } catch (RuntimeException notData) {

@@ -9,13 +9,34 @@ import dev.reknit.runtime.event.Severity;
  * @hidden Internal; not part of the API.
  */
 public enum WorkflowCode implements Condition {
-    WORKFLOW_BLOCKED(Severity.ERROR, "run blocked", "workflow key reason", "fix the cause, then retry, cancel or abandon it with reknit runs"),
+    WORKFLOW_BLOCKED(
+            Severity.ERROR,
+            "run blocked",
+            "workflow key reason",
+            "fix the cause, then retry, cancel or abandon it with reknit runs"),
     WORKFLOW_FAILED(Severity.WARN, "background run failed", "workflow key reason", "inspect it with reknit runs"),
-    WORKFLOW_STORE_FAILED(Severity.WARN, "workflow store failed, runs resume when it recovers", "store reason", "check the store"),
-    WORKFLOW_BEAN_FAILED(Severity.WARN, "runs cannot be managed by JMX", "store reason", "give each application in this JVM its own store name"),
-WORKFLOW_UNSERVED(Severity.WARN, "due runs are not served", "workflow version runs", "serve that version, or abandon its runs"),
-    WORKFLOW_ARGUMENT_CHANGED(Severity.WARN, "step changed an argument, which a replay does not", "workflow step", "return the new value instead"),
-    WORKFLOW_REPLAYED_OFTEN(Severity.WARN, "run approaches the limit of resumptions", "workflow key limit", "continue in a new run, started from a step");
+    WORKFLOW_STORE_FAILED(
+            Severity.WARN, "workflow store failed, runs resume when it recovers", "store reason", "check the store"),
+    WORKFLOW_BEAN_FAILED(
+            Severity.WARN,
+            "runs cannot be managed by JMX",
+            "store reason",
+            "give each application in this JVM its own store name"),
+    WORKFLOW_UNSERVED(
+            Severity.WARN,
+            "due runs are not served",
+            "workflow version runs",
+            "serve that version, or abandon its runs"),
+    WORKFLOW_ARGUMENT_CHANGED(
+            Severity.WARN,
+            "step changed an argument, which a replay does not",
+            "workflow step",
+            "return the new value instead"),
+    WORKFLOW_REPLAYED_OFTEN(
+            Severity.WARN,
+            "run approaches the limit of resumptions",
+            "workflow key limit",
+            "continue in a new run, started from a step");
 
     @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
     private final Definition definition;

@@ -1,10 +1,6 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.Step;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Guarded;
 import dev.reknit.runtime.Invoker;
@@ -12,6 +8,10 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.WorkflowPolicies;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects woven methods to the engine, by one layer outside of their policies and one inside.
@@ -43,7 +43,9 @@ public final class WorkflowLayers implements WorkflowPolicies {
     private record Inner(Run run) implements Layer {
         @Override
         public Invoker within(Invoker attempt) {
-            return run.durableAttempts() instanceof StepCall step ? (self, arguments) -> step.attempt(attempt, arguments) : attempt;
+            return run.durableAttempts() instanceof StepCall step
+                    ? (self, arguments) -> step.attempt(attempt, arguments)
+                    : attempt;
         }
 
         @Override

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicCalls;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -8,6 +7,7 @@ import dev.reknit.runtime.atomic.RolledBackException;
 import dev.reknit.runtime.durable.commit.TransactionUnit;
 import dev.reknit.runtime.durable.commit.UnitChanges;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.lock.LeaseRegistry;
 import dev.reknit.runtime.lock.TransactionWatch;
 import dev.reknit.runtime.metrics.AtomicMeters;
@@ -78,7 +78,7 @@ public final class AtomicGate {
      */
     public AtomicCall open(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
         WorkflowBody.refuse(gate);
-AtomicUnit around = AtomicUnit.current();
+        AtomicUnit around = AtomicUnit.current();
         if (around == null) {
             around = TransactionUnit.begin(gate, calls().meters());
         }

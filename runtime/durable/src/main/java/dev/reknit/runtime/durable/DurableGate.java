@@ -1,6 +1,5 @@
 package dev.reknit.runtime.durable;
 
-import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.checkpoint.CheckpointTask;
 import dev.reknit.runtime.durable.lifecycle.DurableClass;
@@ -8,6 +7,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.Durables;
 import dev.reknit.runtime.durable.lifecycle.Recovery;
 import dev.reknit.runtime.durable.lifecycle.SubclassKind;
+import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.runtime.state.InstanceLock;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.atomic.AtomicReference;
@@ -99,7 +99,8 @@ public final class DurableGate {
     public void constructed(Object self) {
         Class<?> of = self.getClass();
         if (of == lookup.lookupClass()) {
-            Durables.of(Environment.current()).constructed(self, self instanceof StoreChoice choice ? type().in(choice.store()) : type());
+            Durables.of(Environment.current())
+                    .constructed(self, self instanceof StoreChoice choice ? type().in(choice.store()) : type());
             return;
         }
         switch (heirs.get(of)) {

@@ -86,7 +86,7 @@ public final class JournalGate {
             return open(self);
         }
         WorkflowBody.refuse(gate);
-return CommandCall.ordered(
+        return CommandCall.ordered(
                 gate.open(null, null),
                 ordered.begin(self, method(owner.journal().methods())));
     }
@@ -105,7 +105,7 @@ return CommandCall.ordered(
 
     private JournaledCall open(Object self, boolean waits) {
         WorkflowBody.refuse(gate);
-UndoLog around = UndoLog.current();
+        UndoLog around = UndoLog.current();
         if (around != null && isWritten(self, around)) {
             around.beforeRepeatable();
         }

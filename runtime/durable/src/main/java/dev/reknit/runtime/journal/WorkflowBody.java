@@ -1,13 +1,13 @@
 package dev.reknit.runtime.journal;
 
 import dev.reknit.RefusedCallException;
-import java.nio.ByteBuffer;
-import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import dev.reknit.runtime.journal.commands.CurrentCall;
 import dev.reknit.runtime.journal.commands.RecordedInputs;
 import dev.reknit.runtime.journal.commands.UuidSecret;
 import dev.reknit.runtime.state.CheckpointGate;
+import java.nio.ByteBuffer;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Marks a thread while it executes the body of a workflow between two steps.
@@ -34,7 +34,8 @@ public final class WorkflowBody {
         ByteBuffer bytes = ByteBuffer.wrap(seed.clone());
         long numbers = new java.util.SplittableRandom(bytes.getLong() + position).nextLong();
         bytes.putInt(Long.BYTES, bytes.getInt(Long.BYTES) ^ position);
-        RecordedInputs inputs = new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), numbers, UuidSecret.read(bytes), null);
+        RecordedInputs inputs = new RecordedInputs(
+                millis, TimeUnit.MILLISECONDS.toNanos(millis), numbers, UuidSecret.read(bytes), null);
         SameInputs.Use use = CurrentCall.ofThread().repeat(null, inputs, null);
         used = true;
         ACTIVE.set(true);
@@ -52,7 +53,9 @@ public final class WorkflowBody {
     /** Refuses a durable change that each replay would repeat. */
     public static void refuse(CheckpointGate method) {
         if (isActive()) {
-            throw new RefusedCallException(method.describe() + " is called by the body of a workflow, so each replay would repeat it. Annotate it with @Step, or call it from a step");
+            throw new RefusedCallException(
+                    method.describe()
+                            + " is called by the body of a workflow, so each replay would repeat it. Annotate it with @Step, or call it from a step");
         }
     }
 }

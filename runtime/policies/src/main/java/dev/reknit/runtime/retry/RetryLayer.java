@@ -1,6 +1,5 @@
 package dev.reknit.runtime.retry;
 
-import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
@@ -10,6 +9,7 @@ import dev.reknit.runtime.Suppressed;
 import dev.reknit.runtime.event.Event.AttemptFailed;
 import dev.reknit.runtime.event.Event.CallRecovered;
 import dev.reknit.runtime.event.Event.GaveUp;
+import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.metrics.RetryMeters.End;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -71,8 +71,11 @@ final class RetryLayer implements Layer {
 
     private long decide() throws Throwable {
         DurableAttempts step = run.durableAttempts();
-if (step != null && step.isOver()) { count(run.failure() == null ? End.VALUE : End.NOT_RETRYABLE); return PASS; }
-attempts = (step == null ? attempts : step.failed()) + 1;
+        if (step != null && step.isOver()) {
+            count(run.failure() == null ? End.VALUE : End.NOT_RETRYABLE);
+            return PASS;
+        }
+        attempts = (step == null ? attempts : step.failed()) + 1;
         if (policy.wasGivenUpWithin(run)) {
             ended(End.NOT_RETRYABLE);
             policy.givesUp(run);
@@ -123,7 +126,10 @@ attempts = (step == null ? attempts : step.failed()) + 1;
         if (run.wants(AttemptFailed.class)) {
             run.publish(new AttemptFailed(run.method().site(), attempts, most < 0 ? 0 : most + 1, wait, run.failure()));
         }
-if (step != null) { step.retryAfter(wait, run.failure()); return 0; }
+        if (step != null) {
+            step.retryAfter(wait, run.failure());
+            return 0;
+        }
         return wait;
     }
 
@@ -141,8 +147,13 @@ if (step != null) { step.retryAfter(wait, run.failure()); return 0; }
     }
 
     /** Why a retry after a wait would begin too late; null if it would not. */
-    private @Nullable String tooLate(long wait) { DurableAttempts step = run.durableAttempts();
-if (step != null) { return policy.timesCalls() && wait > policy.settings().maxDurationNanos() - step.elapsedNanos() ? "maxDuration would be exceeded" : null; }
+    private @Nullable String tooLate(long wait) {
+        DurableAttempts step = run.durableAttempts();
+        if (step != null) {
+            return policy.timesCalls() && wait > policy.settings().maxDurationNanos() - step.elapsedNanos()
+                    ? "maxDuration would be exceeded"
+                    : null;
+        }
         long all = Deadline.remainingNanos(run.environment());
         long own = limit.begin();
         if (wait > own) {

@@ -39,10 +39,12 @@ public record RetryNumbers(
     }
 
     /** Every number that is out of range; empty if all are allowed. */
-    public List<Violation> violations() { return violations(false); }
+    public List<Violation> violations() {
+        return violations(false);
+    }
 
-/** The same; the default {@code maxDuration} does not apply to a step of a workflow. */
-public List<Violation> violations(boolean step) {
+    /** The same; the default {@code maxDuration} does not apply to a step of a workflow. */
+    public List<Violation> violations(boolean step) {
         List<Violation> found = new ArrayList<>();
         require(maxRetries >= -1, "maxRetries", maxRetries, "-1 (no limit), 0 or more", found);
         require(delay >= 0, "delay", delay, "0 or more", found);
@@ -56,7 +58,9 @@ public List<Violation> violations(boolean step) {
                 "at least delay, which is " + delay,
                 found);
         require(
-                maxDuration <= 0 || durationExceedsDelay() || (step && Nanos.of(maxDuration, durationUnit) == RetryPolicy.DEFAULT_MAX_DURATION_NANOS),
+                maxDuration <= 0
+                        || durationExceedsDelay()
+                        || (step && Nanos.of(maxDuration, durationUnit) == RetryPolicy.DEFAULT_MAX_DURATION_NANOS),
                 "maxDuration",
                 maxDuration + " " + durationUnit.name(),
                 "0 (no limit) or more than delay, which is " + delay + " " + delayUnit.name(),

@@ -1,9 +1,9 @@
 package dev.reknit.runtime.retry;
 
-import dev.reknit.Step;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
+import dev.reknit.Step;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;

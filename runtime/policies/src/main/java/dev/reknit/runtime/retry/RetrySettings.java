@@ -29,10 +29,12 @@ record RetrySettings(
      * @throws IllegalArgumentException if {@link RetryNumbers#violations()} finds a number out of range; names all
      */
     static RetrySettings of(Retry retry) {
-        return of(retry, false); }
+        return of(retry, false);
+    }
 
-/** The same; a step may wait longer than the default {@code maxDuration}. */
-static RetrySettings of(Retry retry, boolean step) { Violation.refuseAny(RetryNumbers.of(retry).violations(step), "Retry", "");
+    /** The same; a step may wait longer than the default {@code maxDuration}. */
+    static RetrySettings of(Retry retry, boolean step) {
+        Violation.refuseAny(RetryNumbers.of(retry).violations(step), "Retry", "");
         boolean grows = retry.backoff() != Backoff.FIXED;
         return new RetrySettings(
                 // One attempt more than that cannot be counted, nor lived through.

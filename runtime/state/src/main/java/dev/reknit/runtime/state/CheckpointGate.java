@@ -161,6 +161,8 @@ public final class CheckpointGate {
         }
     }
 
-/** Names the method for messages. */
-public String describe() { return site().toString(); }
+    /** Names the method for messages. */
+    public String describe() {
+        return site().toString();
+    }
 }

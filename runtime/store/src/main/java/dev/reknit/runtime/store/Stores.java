@@ -510,5 +510,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      *
      * @hidden Internal; not part of the API.
      */
-public synchronized void drainFirst(Runnable task) { beforeClosing.add(0, task); atEnd.add(0, task); }
+    public synchronized void drainFirst(Runnable task) {
+        beforeClosing.add(0, task);
+        atEnd.add(0, task);
+    }
 }

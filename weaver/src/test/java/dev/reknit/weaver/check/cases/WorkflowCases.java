@@ -35,16 +35,21 @@ final class WorkflowCases {
         private int total;
 
         @Workflow(version = 0, keep = "long")
-        @Expect({"error: @Workflow.version = 0: is out of range; allowed: 1 or more", "error: @Workflow.keep = \"long\": is out of range; allowed: a duration of 1s or more, such as 24h"})
+        @Expect({
+            "error: @Workflow.version = 0: is out of range; allowed: 1 or more",
+            "error: @Workflow.keep = \"long\": is out of range; allowed: a duration of 1s or more, such as 24h"
+        })
         void ranges() {}
 
         @Workflow
         @Retry
-        @Expect("error: @Workflow: cannot be combined with @Retry; move that to a step, or add @Step to make the method one durable call")
+        @Expect(
+                "error: @Workflow: cannot be combined with @Retry; move that to a step, or add @Step to make the method one durable call")
         void retried() {}
 
         @Step(undo = "ranges")
-        @Expect("error: @Step.undo = \"ranges\": names no matching method; allowed: a method of this class with the step's parameters, and optionally an Optional of its result")
+        @Expect(
+                "error: @Step.undo = \"ranges\": names no matching method; allowed: a method of this class with the step's parameters, and optionally an Optional of its result")
         void add(int amount) {
             total += amount;
         }
@@ -62,7 +67,8 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("error: @Workflow: uses other threads by parallelStream, where steps are not recorded; move that into a step")
+        @Expect(
+                "error: @Workflow: uses other threads by parallelStream, where steps are not recorded; move that into a step")
         void parallel(List<Integer> amounts) {
             amounts.parallelStream().forEach(this::add);
         }
@@ -74,7 +80,8 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("warning: @Workflow: uses the field total, which the step add does not write in a replay; return the value from the step")
+        @Expect(
+                "warning: @Workflow: uses the field total, which the step add does not write in a replay; return the value from the step")
         int field() {
             return total;
         }

@@ -299,6 +299,23 @@ public record DurableClass(
         return text;
     }
 
-/** Returns the same class in another store. */
-public DurableClass in(String other) { return new DurableClass(type, name, formerNames, other, every, intervalNanos, keep, recover, onDivergence, classes, reflects, logsEffects, methods, outboxes, key); }
+    /** Returns the same class in another store. */
+    public DurableClass in(String other) {
+        return new DurableClass(
+                type,
+                name,
+                formerNames,
+                other,
+                every,
+                intervalNanos,
+                keep,
+                recover,
+                onDivergence,
+                classes,
+                reflects,
+                logsEffects,
+                methods,
+                outboxes,
+                key);
+    }
 }
