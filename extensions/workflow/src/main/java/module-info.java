@@ -14,8 +14,6 @@ module dev.reknit.workflow {
     opens dev.reknit.workflow.internal to
             dev.reknit.durable;
 
-    uses dev.reknit.workflow.internal.RunStoreProvider;
-
     provides dev.reknit.runtime.PackageOpener with
             dev.reknit.workflow.internal.WorkflowOpener;
     provides dev.reknit.runtime.WorkflowPolicies with

@@ -59,6 +59,7 @@ public final class Providers<S> implements Iterator<Provider<S>> {
                         "dev.reknit.runtime.shipping.StandbyStoreProvider",
                         "dev.reknit.cluster.ClusterStoreProvider",
                         "dev.reknit.jdbc.JdbcStoreProvider");
+            case "WorkflowPolicies" -> List.of("dev.reknit.workflow.internal.WorkflowLayers");
             default -> List.of();
         };
     }
