@@ -286,4 +286,9 @@ final class PlanBuilder {
                     "@Workflow on " + method.site() + " needs reknit-workflow. Add it to the dependencies", null);
         }
     }
+
+    /** Whether a method is a workflow or a step. */
+    static boolean isRecorded(Guarded method) {
+        return method.annotation(Workflow.class) != null || method.annotation(Step.class) != null;
+    }
 }

@@ -110,6 +110,10 @@ final class WayCache {
             return way;
         } catch (Exception | LinkageError failure) {
             failures.add(method.map(Guarded::site).orElse(guarded.site()), failure);
+            if (method.isPresent() && PlanBuilder.isRecorded(method.get())) {
+                throw new IncompleteRuntimeException(
+                        guarded.site() + " must not run unrecorded. Fix its policies: " + failure, failure);
+            }
             return new Way(type, method.orElse(null), environment, FAILED, slots);
         }
     }
