@@ -2,6 +2,7 @@
 module dev.reknit.jdbc {
     requires transitive dev.reknit.durable;
     requires transitive java.sql;
+    requires static dev.reknit.workflow;
     requires static jakarta.transaction;
     requires static org.jspecify;
 

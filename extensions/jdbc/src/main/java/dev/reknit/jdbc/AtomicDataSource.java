@@ -76,6 +76,7 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
         AtomicDataSource created = new AtomicDataSource(target, environment);
         created.deciders.add(created.new Transactions());
         LeaseRegistry.of(environment).watch(created::atEnd);
+        DataSources.of(environment).atomic.add(0, created);
         return created;
     }
 

@@ -2,8 +2,10 @@ package dev.reknit.jdbc;
 
 import dev.reknit.runtime.Environment;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class DataSources {
     /** The name that applies if neither {@code url} nor {@code dataSource} is set. */
     public static final String DEFAULT = "default";
+
+    /** The atomic data sources of the environment, the latest first. */
+    final List<AtomicDataSource> atomic = new CopyOnWriteArrayList<>();
 
     private final Map<String, DataSource> registered = new ConcurrentHashMap<>();
     private final IdentityHashMap<DataSource, Connections> reserved = new IdentityHashMap<>();

@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.WatchedStatement.Step;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.atomic.PendingUnit;
@@ -43,6 +44,9 @@ abstract class DecidingTransaction implements OuterTransaction {
     long statements;
     long updates;
     boolean isExposed;
+
+    /** Whether it records a step of a run that any process may continue. */
+    boolean needsSharedObjects;
 
     /** The transactions of the unit, one for each data source. They share this list. */
     private List<DecidingTransaction> group = new ArrayList<>(List.of(this));
@@ -266,6 +270,14 @@ abstract class DecidingTransaction implements OuterTransaction {
 
     /** Gets ready to decide for the other participants, of which there may be none. */
     final void beginDeciding(AtomicUnit of, List<Participant> others) throws SQLException {
+        for (Participant each : others) {
+            if (needsSharedObjects
+                    && each instanceof LogParticipant part
+                    && !(part.log().files() instanceof ObjectFolder)) {
+                throw new RefusedCallException("A step of a shared run was rolled back: it has changed an object in "
+                        + part.log() + ", which other processes cannot reach. Keep the object in a shared store");
+            }
+        }
         if (others.isEmpty()) {
             // PostgreSQL answers the commit of an aborted transaction with a silent rollback. A statement fails.
             onConnection(connection -> Sql.run(connection, "select 1"));

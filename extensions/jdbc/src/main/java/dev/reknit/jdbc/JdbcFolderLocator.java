@@ -89,12 +89,12 @@ public final class JdbcFolderLocator implements FolderLocator {
         }
     }
 
-    private static String name(String place) {
+    static String name(String place) {
         int mark = place.indexOf('#');
         return mark < 0 ? DEFAULT : place.substring(mark + 1);
     }
 
-    private static Database connect(String place) {
+    static Database connect(String place) {
         int mark = place.indexOf('#');
         String url = mark < 0 ? place : place.substring(0, mark);
         List<Driver> drivers = Parts.of(Driver.class, JdbcFolderLocator.class.getClassLoader());

@@ -321,6 +321,18 @@ final class JdbcSharedStore implements SharedStore {
         }
     }
 
+    Database database() {
+        return database;
+    }
+
+    String name() {
+        return name;
+    }
+
+    FolderStoreSettings settings() {
+        return settings;
+    }
+
     ObjectRows rows() {
         return rows;
     }

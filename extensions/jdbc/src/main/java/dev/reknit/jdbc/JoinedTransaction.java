@@ -57,6 +57,11 @@ final class JoinedTransaction extends DecidingTransaction {
         }
     }
 
+    /** Returns the connection as the application sees it, which tracks its statements. */
+    Connection applicationView() {
+        return WatchedStatement.proxy(Connection.class, owner);
+    }
+
     Connection connection() {
         return connection;
     }

@@ -15,7 +15,10 @@ enum Table {
     PIECE,
     OBJECT,
     DECISION,
-    QUORUM;
+    QUORUM,
+    RUN_STORE,
+    RUN,
+    STEP;
 
     /** Returns whether a connection sees this table. Does not abort its transaction. */
     boolean exists(Connection connection) throws SQLException {
@@ -39,7 +42,9 @@ enum Table {
      * @throws SQLException also if it is not allowed, with the remedy
      */
     void create(Connection connection, boolean allowed) throws SQLException {
-        String schema = Dialect.of(connection).schema();
+        String schema = this == RUN_STORE || this == RUN || this == STEP
+                ? "schema-postgresql-workflows.sql"
+                : Dialect.of(connection).schema();
         if (!allowed) {
             throw new SQLException(
                     "the table " + this + " is missing, and " + JdbcSettings.PREFIX + JdbcSettings.CREATE
@@ -52,7 +57,7 @@ enum Table {
             }
             String all = new String(file.readAllBytes(), StandardCharsets.UTF_8);
             int start = all.indexOf("create table if not exists " + this + " ");
-            Sql.execute(connection, all.substring(start, all.indexOf(';', start)));
+            Sql.execute(connection, all.substring(start).split(";(?!\\s*create index)", 2)[0]);
         } catch (IOException e) {
             throw new SQLException("cannot read dev/reknit/jdbc/" + schema + ". Keep it when repackaging the jar", e);
         }

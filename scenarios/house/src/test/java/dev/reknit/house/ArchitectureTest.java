@@ -232,6 +232,8 @@ class ArchitectureTest {
                         "dev.reknit",
                         "dev.reknit.runtime..",
                         "dev.reknit.jdbc..",
+                        "dev.reknit.workflow..",
+                        "javax.crypto..",
                         "javax.sql..",
                         "jakarta.transaction"))
                 .check(HOUSE);

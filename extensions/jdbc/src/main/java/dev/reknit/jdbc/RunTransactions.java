@@ -1,0 +1,124 @@
+package dev.reknit.jdbc;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.atomic.Deciders;
+import dev.reknit.runtime.store.StoreException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the rows of runs in the application's transaction, so that they commit with its rows and objects. */
+final class RunTransactions {
+    private final Database database;
+    private final UUID store;
+    private final Map<AtomicDataSource, Boolean> reachesStore = new ConcurrentHashMap<>();
+
+    RunTransactions(Database database, UUID store) {
+        this.database = database;
+        this.store = store;
+    }
+
+    /** Returns whether this thread is in an atomic call or a transaction. */
+    boolean isActive() {
+        return AtomicUnit.current() != null
+                || Deciders.of(database.environment()).current() != null;
+    }
+
+    /**
+     * Runs statements in the transaction of this thread. Begins one if an atomic call has none yet.
+     *
+     * @param isStep whether all objects that commit with it have to be shared
+     */
+    <T> T join(boolean isStep, Sql.Work<T> work) {
+        AtomicUnit unit = AtomicUnit.current();
+        try {
+            if (unit == null) {
+                return withoutUnit(work);
+            }
+            AtomicDataSource source = source(unit);
+            if (DecidingTransaction.find(unit, source) != null) {
+                return write(unit, source, isStep, work);
+            }
+            try (Connection connection = source.getConnection()) {
+                connection.clearWarnings(); // The first use joins the unit.
+                return write(unit, source, isStep, work);
+            }
+        } catch (SQLException e) {
+            throw new StoreException("Cannot write a run in " + database + ": " + SqlAdvice.on(e) + ".", e);
+        }
+    }
+
+    private <T> T withoutUnit(Sql.Work<T> work) throws SQLException {
+        if (!(Deciders.of(database.environment()).current() instanceof DecidingTransaction current)
+                || !reaches(current.source, current)) {
+            throw otherDatabase();
+        }
+        return current instanceof JoinedTransaction joined
+                ? work.run(joined.applicationView())
+                : current.onConnection(work);
+    }
+
+    private <T> T write(AtomicUnit unit, AtomicDataSource source, boolean isStep, Sql.Work<T> work)
+            throws SQLException {
+        DecidingTransaction transaction = DecidingTransaction.find(unit, source);
+        if (transaction == null) {
+            throw otherDatabase();
+        }
+        try {
+            transaction.on(WatchedStatement.Step.BEFORE_UPDATE, "");
+        } catch (SQLException e) {
+            if (e.getSQLState() != null) {
+                throw e;
+            }
+            throw new RefusedCallException("Cannot write a run in " + database + ": " + e.getMessage());
+        }
+        transaction.needsSharedObjects |= isStep;
+        return transaction.onConnection(work);
+    }
+
+    private AtomicDataSource source(AtomicUnit unit) throws SQLException {
+        List<AtomicDataSource> all = new ArrayList<>(DataSources.of(database.environment()).atomic);
+        if (unit.outer() instanceof DecidingTransaction first) {
+            all.add(0, first.source);
+        }
+        SQLException unreachable = null;
+        for (AtomicDataSource each : all) {
+            try {
+                if (reaches(each, DecidingTransaction.find(unit, each))) {
+                    return each;
+                }
+            } catch (SQLException e) {
+                unreachable = e;
+            }
+        }
+        if (unreachable != null) {
+            throw unreachable;
+        }
+        throw otherDatabase();
+    }
+
+    /** Asks in the open transaction if there is one, because the pool may have no second connection. */
+    private boolean reaches(AtomicDataSource source, @Nullable DecidingTransaction open) throws SQLException {
+        Boolean known = reachesStore.get(source);
+        if (known == null) {
+            Sql.Work<Boolean> probe = connection -> Table.RUN_STORE.exists(connection)
+                    && Sql.number(connection, "select count(*) from reknit_run_store where id = ?", store) > 0;
+            known = open == null ? source.outside(probe) : open.onConnection(probe);
+            reachesStore.put(source, known);
+        }
+        return known;
+    }
+
+    private RefusedCallException otherDatabase() {
+        return new RefusedCallException(
+                "A run in " + database + " can commit only with a transaction in the same database and schema."
+                        + " Pass a pool for them to AtomicDataSource.of at startup, and write to other databases in a step"
+                        + " that is not atomic");
+    }
+}

@@ -1,0 +1,320 @@
+package dev.reknit.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.store.KeyProvider;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.FencedException;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRun;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** Workflows in a shared store. A lease expires only when a test says so. */
+@EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+@org.junit.jupiter.api.Timeout(180)
+class PostgresWorkflowTest {
+    private static PostgresServer server;
+
+    private final String url = server.newSchemaUrl();
+    private final DataSource direct = new DriverManagerDataSource(url);
+    private final JdbcTemplate sql = new JdbcTemplate(direct);
+
+    @BeforeAll
+    static void startServer() throws Exception {
+        server = new PostgresServer("fsync=off");
+    }
+
+    @AfterAll
+    static void stopServer() {
+        server.close();
+    }
+
+    @BeforeEach
+    void createTable() {
+        sql.execute("create table effect (key varchar, step int)");
+    }
+
+    private long count(String rows) {
+        return sql.queryForObject("select count(*) from " + rows, Long.class);
+    }
+
+    private static Environment sharing(DataSource database) {
+        return OrderNode.share(new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null), database, "1h");
+    }
+
+    @Test
+    void ownerFrozenInAStep_isReplacedAndCommitsNoRow() {
+        CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+        CompletableFuture<Boolean> thawed = new CompletableFuture<>();
+        try (OrderNode first = new OrderNode(url, 3)) {
+            first.orders.onStep((key, step) -> {
+                first.insert(key, step);
+                frozen.complete(true);
+                thawed.join();
+            });
+            CompletableFuture<Long> call = first.place("a", 5);
+            CompletableFuture.anyOf(frozen, call).join();
+            sql.update("update reknit_lease set expires = 1 where name like 'process %'");
+            try (OrderNode second = new OrderNode(url, 3)) {
+                Instance.await(() -> count("reknit_run where state = 'DONE'") == 1);
+            } finally {
+                thawed.complete(true);
+            }
+            assertThat(call.join()).isEqualTo(5);
+        }
+        assertThat(count("effect")).isEqualTo(3);
+    }
+
+    @Test
+    void oneKeyOnTwoNodes_isOneRun() {
+        try (OrderNode first = new OrderNode(url, 4);
+                OrderNode second = new OrderNode(url, 4)) {
+            assertThat(IntStream.range(0, 16)
+                            .mapToObj(i -> (i % 2 == 0 ? first : second).place("a", 5))
+                            .toList())
+                    .allMatch(each -> each.join() == 5);
+            assertThatThrownBy(second.place("a", 6)::join).hasMessageContaining("arguments");
+        }
+        assertThat(count("effect")).isEqualTo(3);
+    }
+
+    @Test
+    void poolOfTwo_servesFiftyRunsWhileStepsHang() {
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        AtomicInteger hanging = new AtomicInteger();
+        try (OrderNode node = new OrderNode(url, 2)) {
+            node.orders.onStep((key, step) -> {
+                if (key.startsWith("hang")) {
+                    hanging.incrementAndGet();
+                    end.join();
+                }
+                node.insert(key, step);
+            });
+            List.of("hang1", "hang2").forEach(key -> node.call(() -> Workflows.start(() -> node.orders.announce(key))));
+            Instance.await(() -> hanging.get() == 2);
+            IntStream.range(0, 50).forEach(i -> node.start("k" + i));
+            Instance.await(() -> count("reknit_run where state = 'DONE'") == 50);
+            assertThat(count("effect")).isEqualTo(150);
+            end.complete(true);
+        }
+    }
+
+    @Test
+    void start_commitsOrRollsBackWithTheTransaction() throws SQLException {
+        try (OrderNode node = new OrderNode(url, 3);
+                Connection connection = node.database.getConnection()) {
+            connection.setAutoCommit(false);
+            node.start("rolled back");
+            connection.rollback();
+            node.start("committed");
+            assertThat(count("reknit_run")).isZero();
+            connection.commit();
+            Instance.await(() -> count("reknit_run where state = 'DONE'") == 1);
+            assertThat(sql.queryForList("select key from reknit_run", String.class))
+                    .containsExactly("committed");
+        }
+    }
+
+    @Test
+    void stepWithItsOwnCommit_isRecorded() {
+        try (OrderNode node = new OrderNode(url, 3)) {
+            node.orders.onStep((key, step) -> {
+                try (Connection connection = node.database.getConnection()) {
+                    connection.setAutoCommit(false);
+                    Program.run(connection, "insert into effect values ('a', 1)");
+                    connection.commit();
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            });
+            assertThat(node.place("a", 5).join()).isEqualTo(5);
+        }
+        assertThat(count("effect")).isEqualTo(3);
+    }
+
+    @Test
+    void objectOfAnotherNode_movesToTheStep() {
+        Supplier<Wallet> wallet = () -> (Wallet) Checkpoints.get(SharedNode.WALLET, "w");
+        try (OrderNode first = new OrderNode(url, 4);
+                OrderNode second = new OrderNode(url, 4)) {
+            for (OrderNode each : List.of(first, second)) {
+                each.orders.onStep((key, step) -> wallet.get().add(1));
+            }
+            first.place("a", 1).join();
+            second.place("b", 1).join();
+            assertThat(first.<List<Long>>call(() -> wallet.get().amounts())).hasSize(6);
+        }
+    }
+
+    @Test
+    void stepThatChangesAFolderOrASecondDatabase_isRefused(@TempDir Path folder) {
+        try (OrderNode node = new OrderNode(url, 4)) {
+            node.environment.configuration().set("reknit.store.local.folder", folder.toString());
+            Runnable counter = node.call(() -> WovenClasses.make(Runnable.class, "LocalCounter"));
+            node.orders.onStep((key, step) -> counter.run());
+            assertThatThrownBy(node.place("a", 1)::join).hasStackTraceContaining("Keep the object in a shared store");
+            assertThat(counter).hasToString("0");
+
+            DataSource other = node.call(() -> AtomicDataSource.of(new DriverManagerDataSource(server.newSchemaUrl())));
+            Program.createLedger(other);
+            node.orders.onStep((key, step) -> Program.run(other, "insert into ledger values (1)"));
+            assertThatThrownBy(node.place("b", 1)::join).hasStackTraceContaining("another database");
+            assertThat(Program.sum(other)).isZero();
+        }
+        assertThat(count("reknit_step where kind = 'RESULT'")).isZero();
+    }
+
+    @Nested
+    class Suite extends dev.reknit.workflow.WorkflowSuite {
+        @Override
+        protected Environment environment() {
+            Environment environment = sharing(direct);
+            environment.configuration().set("reknit.store.default.url", url);
+            try (Environment.Binding here = environment.bind()) {
+                AtomicDataSource.of(direct);
+            }
+            return environment;
+        }
+    }
+
+    @Nested
+    class Contract extends RunStoreContract {
+        private final Wire wire = new Wire(direct);
+        private final Deque<Runnable> closing = new ArrayDeque<>();
+
+        @BeforeEach
+        void openStore() {
+            store = open(sharing(wire));
+        }
+
+        private RunStore open(Environment environment) {
+            try (Environment.Binding here = environment.bind()) {
+                RunStore opened = new JdbcRunStoreProvider().open("default");
+                closing.push(Stores.of(environment)::close);
+                closing.push(opened::close);
+                return opened;
+            }
+        }
+
+        @AfterEach
+        void close() {
+            closing.forEach(Runnable::run);
+        }
+
+        @Test
+        void expiredOwner_isFenced() {
+            StoredRun run = begin("a", RunState.RUNNING);
+            RunStore other = open(sharing(direct));
+            assertThat(other.claim(SERVED, 1)).isEmpty();
+            sql.update("update reknit_lease set expires = 1 where name in (select owner from reknit_run)");
+            assertThat(other.claim(SERVED, 1)).hasSize(1);
+            assertThatThrownBy(() -> store.record(run, record(1), RunState.RUNNING))
+                    .isInstanceOf(FencedException.class);
+        }
+
+        @Test
+        void seededDefect_withoutFencingIsDetected() {
+            sql.execute(
+                    "create function keep_epoch() returns trigger language plpgsql as 'begin new.epoch = old.epoch; return new; end'");
+            sql.execute("create trigger defect before update on reknit_run for each row execute function keep_epoch()");
+            assertThatThrownBy(this::expiredOwner_isFenced).hasMessageContaining("Expecting code to raise a throwable");
+        }
+
+        @Test
+        void lostAnswers_loseAndRepeatNothing() {
+            for (int message = 1; message <= 6; message++) {
+                wire.cutAt(wire.messages() + message, true);
+                begin("k" + message, RunState.WAITING);
+                StoredRun run = store.claim(SERVED, 9).get(0);
+                store.record(run, record(1), RunState.RUNNING);
+                store.release(run, RunState.DONE, NEVER, "", record(2));
+                assertThat(store.history(run)).hasSize(3);
+            }
+        }
+
+        @Test
+        void databaseAnHourAhead_decidesWhatIsDue() {
+            long due = store.now() + 3_000_000;
+            store.release(begin("a", RunState.RUNNING), RunState.WAITING, due, "", null);
+            Environment environment = sharing(direct);
+            RunStore other = open(environment);
+            assertThat(other.claim(SERVED, 1)).isEmpty();
+            JdbcSharedStore shared = (JdbcSharedStore) Stores.of(environment).shared("default", null);
+            shared.database().withNow("(" + Dialect.POSTGRESQL.now() + " + 3600000)");
+            assertThat(other.claim(SERVED, 1)).hasSize(1);
+            assertThat(other.now()).isGreaterThan(due);
+        }
+
+        @Test
+        void encryptedPayload_needsItsKeyAndRow() {
+            RunStore withoutKeys = store;
+            assertThat(new JdbcRunStoreProvider().locate(url + "#other", null)).isNull();
+            store = new JdbcRunStoreProvider().locate(url, new OneKey("first"));
+            closing.push(store::close);
+            StoredRun run = begin("a", RunState.WAITING);
+            assertThat(store.history(run).get(0).payload()).isEqualTo(record(0).payload());
+            assertThatThrownBy(() -> withoutKeys.history(run)).hasMessageContaining("encryption key first");
+            sql.update("update reknit_step set number = 1");
+            assertThatThrownBy(() -> store.history(run)).hasMessageContaining("does not fit");
+        }
+
+        @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+        @Test
+        void millionEndedRuns_slowNoClaim() {
+            long before = fastestClaimNanos("before");
+            sql.update(
+                    "insert into reknit_run select id, 'order', n, lpad(n::text, 32, '0')::uuid, 1, 'DONE', 0, 0, 0, 1, 0,"
+                            + " false, '', '', 0 from reknit_run_store, generate_series(1, 1000000) n");
+            assertThat(fastestClaimNanos("after")).isLessThan(before + 20_000_000);
+            assertThat(store.purge(500)).isEqualTo(500);
+        }
+
+        private long fastestClaimNanos(String prefix) {
+            long fastest = Long.MAX_VALUE;
+            for (int i = 0; i < 20; i++) {
+                begin(prefix + i, RunState.WAITING);
+                long began = System.nanoTime();
+                assertThat(store.claim(SERVED, 32)).hasSize(1);
+                fastest = Math.min(fastest, System.nanoTime() - began);
+            }
+            return fastest;
+        }
+    }
+
+    private record OneKey(String currentId) implements KeyProvider {
+        @Override
+        public SecretKey key(String id) {
+            return new SecretKeySpec(new byte[32], "AES");
+        }
+    }
+}
