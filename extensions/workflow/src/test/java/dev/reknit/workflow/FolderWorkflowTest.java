@@ -122,4 +122,10 @@ class FolderWorkflowTest extends WorkflowSuite {
         restart();
         assertThat(run()).isEqualTo((long) steps * (steps - 1));
     }
+
+    @Test
+    void fallback_runsOnlyAfterTheLastDurableAttempt() throws Exception {
+        assertThat(script.deliver()).isEqualTo("sorry");
+        assertThat(script.calls).containsExactly("attempt", "attempt", "attempt", "fallback");
+    }
 }

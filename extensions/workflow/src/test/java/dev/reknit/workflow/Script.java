@@ -1,5 +1,6 @@
 package dev.reknit.workflow;
 
+import dev.reknit.Fallback;
 import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
@@ -54,6 +55,20 @@ class Script {
     void call(@Key String key) throws IOException {
         log("attempt");
         throw new IOException("busy");
+    }
+
+    @Workflow
+    @Step
+    @Retry(maxRetries = 2, delay = 60_000)
+    @Fallback(fallbackMethod = "apologize")
+    String deliver() throws IOException {
+        log("attempt");
+        throw new IOException("busy");
+    }
+
+    String apologize() {
+        log("fallback");
+        return "sorry";
     }
 
     @Workflow(name = "inputs")

@@ -13,6 +13,7 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.FallbackUsed;
 import dev.reknit.runtime.input.ReadOnce;
+import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,10 @@ final class FallbackPolicy implements Policy {
     }
 
     private long after(Run run) throws Throwable {
+        DurableAttempts step = run.durableAttempts();
+        if (step != null && step.isOver() && run.failure() != null) {
+            return Layer.PASS; // The step is suspended or has committed, so it has not failed.
+        }
         Throwable failure = run.failure();
         if (run.verdict().isAnswer()) {
             if (failure == null && known != null && !ReadOnce.isReadOnce(run.value())) {
