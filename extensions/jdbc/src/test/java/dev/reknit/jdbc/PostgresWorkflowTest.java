@@ -3,6 +3,7 @@ package dev.reknit.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.KeyProvider;
@@ -143,6 +144,21 @@ class PostgresWorkflowTest {
             assertThat(sql.queryForList("select key from reknit_run", String.class))
                     .containsExactly("committed");
         }
+    }
+
+    @Test
+    void lockTimeoutInAnAtomicStep_isNoOutcome() {
+        AtomicInteger attempts = new AtomicInteger();
+        try (OrderNode node = new OrderNode(url, 3)) {
+            node.orders.onStep((key, step) -> {
+                node.insert(key, step);
+                if (attempts.incrementAndGet() == 1) {
+                    throw new LockTimeoutException("busy");
+                }
+            });
+            assertThat(node.place("a", 5).join()).isEqualTo(5);
+        }
+        assertThat(count("effect")).isEqualTo(3);
     }
 
     @Test

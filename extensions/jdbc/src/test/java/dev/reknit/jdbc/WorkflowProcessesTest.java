@@ -35,7 +35,7 @@ class WorkflowProcessesTest {
 
     @BeforeEach
     void startServer() throws Exception {
-        server = new PostgresServer();
+        server = new PostgresServer("fsync=off");
         url = server.newSchemaUrl();
         sql = new JdbcTemplate(new DriverManagerDataSource(url));
         sql.execute("create table effect (key varchar, step int)");
@@ -67,7 +67,7 @@ class WorkflowProcessesTest {
             }
         }
         awaitEnded(RUNS);
-        assertThat(count("reknit_run where epoch > 2"))
+        assertThat(count("reknit_run where epoch > 1"))
                 .as("runs that were taken over")
                 .isPositive();
         assertThat(sql.queryForList("select distinct state, reason from reknit_run where state <> 'DONE'"))

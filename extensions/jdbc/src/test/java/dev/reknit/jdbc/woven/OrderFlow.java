@@ -2,9 +2,11 @@ package dev.reknit.jdbc.woven;
 
 import dev.reknit.Atomic;
 import dev.reknit.Key;
+import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import java.util.function.BiConsumer;
+import org.springframework.dao.DataAccessException;
 
 /** Workflows of three steps. */
 public class OrderFlow implements dev.reknit.jdbc.Orders {
@@ -18,8 +20,10 @@ public class OrderFlow implements dev.reknit.jdbc.Orders {
     @Override
     @Workflow(name = "place")
     public long place(@Key String key, long amount) {
+        OrderFlow own = new OrderFlow(); // An atomic step locks its receiver.
+        own.onStep(body);
         for (int step = 1; step <= 3; step++) {
-            book(key, step);
+            own.book(key, step);
         }
         return amount;
     }
@@ -33,7 +37,8 @@ public class OrderFlow implements dev.reknit.jdbc.Orders {
     }
 
     @Step
-    @Atomic(lockTimeout = 120)
+    @Atomic
+    @Retry(retryOn = DataAccessException.class, maxRetries = 100, delay = 200, jitter = 0)
     void book(String key, int step) {
         body.accept(key, step);
     }

@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.LockTimeoutException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.journal.WorkflowBody;
@@ -365,6 +366,13 @@ final class Execution {
         }
         if (served.isStopping()) {
             throw suspend(0, null);
+        }
+    }
+
+    /** Halts if an atomic step was rolled back because an object was busy. That is no outcome: the run waits. */
+    void checkContention(Exception failure) {
+        if (failure instanceof LockTimeoutException) {
+            throw suspend(STORE_RETRY_MILLIS, null);
         }
     }
 

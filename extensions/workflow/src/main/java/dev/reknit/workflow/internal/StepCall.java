@@ -147,6 +147,7 @@ final class StepCall implements DurableAttempts {
             if (staged != null && outcome == null) {
                 execution.checkRolledBack(failure, unit.isCommitted());
             }
+            execution.checkContention(failure);
             throw failure;
         } finally {
             lock.unlock();
