@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -125,7 +126,10 @@ class WorkflowProcessesTest {
 
     private void awaitEnded(int runs) throws InterruptedException {
         while (count("reknit_run where state not in ('RUNNING', 'WAITING', 'UNDOING')") < runs) {
-            TimeUnit.MILLISECONDS.sleep(300);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300));
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
         }
     }
 
