@@ -69,7 +69,7 @@ function timeline({run, records, omitted}, action) {
   const rows = records.map((each, index) => ({...each, from: (records[index - 1] ?? each).time}));
   const share = millis => `${100 * Math.max(0, millis) / Math.max(1, rows.at(-1).time - rows[0].time)}%`;
   return [
-    note(stateBadge(run), ` Version ${run.version}. `, detail(run)),
+    note(stateBadge(run), ` ${detail(run)} · version ${run.version}`),
     omitted > 0 && note(`${number(omitted)} earlier records are not shown. `, action('show', run.name, run.key)),
     table(rows, {
       'Time': each => dateTime(each.time),
