@@ -31,7 +31,9 @@ class FailureListsTest {
                 "HEDGE",
                 "CLASSIFY",
                 "IDEMPOTENT",
-                "JOURNALED"
+                "JOURNALED",
+                "STEP",
+                "WORKFLOW"
             })
     void defaults_areInOrder(PolicyAnnotation guard) throws NoSuchMethodException {
         List<String> lists = LISTS.get(guard);
