@@ -3,7 +3,10 @@ package dev.reknit.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Atomic;
+import dev.reknit.Fallback;
 import dev.reknit.Key;
+import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.Stores;
@@ -13,8 +16,11 @@ import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +34,30 @@ class FolderWorkflowTest extends WorkflowSuite {
 
     @TempDir
     Path folder;
+
+    static final class Shelf {
+        int items;
+
+        @Workflow
+        String label(@Key int key, Object value) {
+            return value.toString();
+        }
+
+        @Step(undo = "putBack")
+        @Atomic
+        @Fallback(fallbackMethod = "soldOut")
+        boolean take() {
+            throw new IllegalStateException();
+        }
+
+        boolean soldOut() {
+            return false;
+        }
+
+        void putBack() {
+            items++;
+        }
+    }
 
     static final class Elsewhere {
         @Workflow(store = "other")
@@ -127,5 +157,78 @@ class FolderWorkflowTest extends WorkflowSuite {
     void fallback_runsOnlyAfterTheLastDurableAttempt() throws Exception {
         assertThat(script.deliver()).isEqualTo("sorry");
         assertThat(script.calls).containsExactly("attempt", "attempt", "attempt", "fallback");
+    }
+
+    @Test
+    void atomicStepWithFallbackAndUndo_isRefused() {
+        Shelf shelf = new Shelf();
+        script.code = () -> {
+            throw new IllegalStateException("taken: " + shelf.take());
+        };
+        assertThatThrownBy(this::run).hasMessageContaining("@Fallback");
+        assertThat(shelf.items).isZero();
+    }
+
+    @Test
+    void sameKey_comparesEntriesAndValuesWithCodecs() {
+        Shelf shelf = new Shelf();
+        Engines.register(shelf);
+        assertThat(shelf.label(1, Pattern.compile("a"))).isEqualTo(shelf.label(1, Pattern.compile("a")));
+        assertThatThrownBy(() -> shelf.label(1, Pattern.compile("b"))).hasMessageContaining("other arguments");
+        shelf.label(2, Map.entry("a", 1));
+        assertThatThrownBy(() -> shelf.label(2, Map.entry("a", 2))).hasMessageContaining("other arguments");
+    }
+
+    @Test
+    void overriddenUndoMethod_compensates() {
+        Script other = new Script() {
+            @Override
+            @Step
+            void refund(Object payee, Optional<String> result) {
+                calls.add("voucher");
+                super.refund(payee, result);
+            }
+        };
+        script.code = () -> {
+            throw new IllegalStateException(other.pay("a"));
+        };
+        crash(3, true, this::run);
+        assertThatThrownBy(this::run).hasMessage("paid a");
+        assertThat(other.calls).containsExactly("pay a", "voucher", "refund paid a");
+    }
+
+    @Test
+    void unrecordedUndoOverride_blocksBeforeItsStep() {
+        Script other = new Script() {
+            @Override
+            void refund(Object payee, Optional<String> result) {}
+        };
+        script.code = () -> other.pay("a");
+        assertThatThrownBy(this::run).hasMessageContainingAll("blocked", "refund", "@Step");
+        assertThat(other.calls).isEmpty();
+    }
+
+    @Test
+    void unrecordedStepOverride_isNotServed() {
+        registration.close();
+        Script other = new Script() {
+            @Override
+            String pay(Object payee) {
+                return "cash";
+            }
+        };
+        assertThatThrownBy(() -> Engines.register(other)).hasMessageContainingAll("pay", "@Step");
+    }
+
+    @Test
+    void cancelAfterAnErrorInTheBody_compensates() {
+        script.code = () -> {
+            throw new LinkageError(script.pay("a"));
+        };
+        assertThatThrownBy(this::run).isInstanceOf(LinkageError.class);
+        Workflows.find("script", "k").orElseThrow().cancel();
+        crash(2, true, this::run);
+        assertThatThrownBy(this::run).hasMessageContaining("was cancelled");
+        assertThat(script.calls).containsExactly("pay a", "refund paid a");
     }
 }

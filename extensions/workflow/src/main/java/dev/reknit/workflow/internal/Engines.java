@@ -65,6 +65,7 @@ public final class Engines {
             throw new IllegalArgumentException(type.getName()
                     + " has no @Workflow method to serve. Pass an object that has one, or a class with a static one");
         }
+        Overrides.check(type);
         return current().register(receiver, methods);
     }
 

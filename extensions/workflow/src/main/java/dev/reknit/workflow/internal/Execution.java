@@ -160,11 +160,11 @@ final class Execution {
         Throwable failure = outcome.failure();
         try {
             checkHalt();
+            position++;
+            checkCancel(); // First, so that a run that an error blocks can be compensated.
             if (failure != null) {
                 checkOutcome(failure);
             }
-            position++;
-            checkCancel();
         } catch (Halt stop) {
             if (stop.state != RunState.CANCELLED) {
                 throw stop;

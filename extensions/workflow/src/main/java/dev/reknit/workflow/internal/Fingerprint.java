@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.Saveable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Deque;
@@ -36,8 +37,13 @@ record Fingerprint(long value, int classes, int fields) {
     };
 
     static Fingerprint of(@Nullable Object[] arguments) {
-        Walk walk = new Walk();
+        Walk walk = new Walk(null);
         return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());
+    }
+
+    /** Hashes decoded arguments within one process. Values that only a codec knows count by their encoding. */
+    static long ofDecoded(@Nullable Object[] arguments, Values values) {
+        return new Walk(values).hash(arguments, 0);
     }
 
     /** Compares with the fingerprint at the start of a payload, unless the classes have changed their fields. */
@@ -70,6 +76,12 @@ record Fingerprint(long value, int classes, int fields) {
 
         /** By depth, so that the hash of a cycle does not depend on where it was entered first. */
         private final Map<Object, long[]> known = new IdentityHashMap<>();
+
+        private final @Nullable Values values;
+
+        Walk(@Nullable Values values) {
+            this.values = values;
+        }
 
         long hash(@Nullable Object value, int depth) {
             if (value == null || depth == MAX_DEPTH) {
@@ -105,6 +117,8 @@ record Fingerprint(long value, int classes, int fields) {
             Class<?> type = value.getClass();
             if (value instanceof Optional<?> optional) {
                 return hash(optional.orElse(null), depth);
+            } else if (value instanceof Map.Entry<?, ?> entry && type.getName().startsWith("java.")) {
+                return mix(hash(entry.getKey(), depth), hash(entry.getValue(), depth));
             } else if (value instanceof Map<?, ?> map) {
                 return map.entrySet().stream()
                         .mapToLong(each -> mix(hash(each.getKey(), depth), hash(each.getValue(), depth)))
@@ -121,7 +135,7 @@ record Fingerprint(long value, int classes, int fields) {
             }
             return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class))
                     ? ofFields(value, depth)
-                    : 0;
+                    : values == null ? 0 : text(new String(values.encode(value), StandardCharsets.ISO_8859_1));
         }
 
         private long ofFields(Object value, int depth) {

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.Atomic;
 import dev.reknit.Classify;
+import dev.reknit.Fallback;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.RefusedCallException;
@@ -66,6 +67,10 @@ final class Operation {
                 .findFirst()
                 .orElse(-1);
         undo = step == null || step.undo().isEmpty() ? null : findUndo(method, step.undo());
+        if (atomic && undo != null && declared.annotation(Fallback.class) != null) {
+            throw new RefusedCallException(method + " would be undone after a rollback that its @Fallback hides."
+                    + " Catch the exception in the workflow instead");
+        }
         handle = handle(method);
         values = new Values(method);
     }

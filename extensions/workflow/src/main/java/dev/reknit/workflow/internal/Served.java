@@ -61,8 +61,8 @@ final class Served {
             }
             List<StoredRecord> history = engine.store.history(run);
             if (!history.isEmpty()) { // Otherwise it was purged just now.
-                if (Fingerprint.of(arguments(history.get(0).payload())).value()
-                        != Fingerprint.of(copy).value()) {
+                if (Fingerprint.ofDecoded(arguments(history.get(0).payload()), operation.values)
+                        != Fingerprint.ofDecoded(copy, operation.values)) {
                     throw new RefusedCallException("The run " + key + " of " + run.name()
                             + " exists with other arguments. Repeat the same call, or use a new key");
                 }

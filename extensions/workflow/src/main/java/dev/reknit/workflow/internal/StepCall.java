@@ -28,6 +28,7 @@ final class StepCall implements DurableAttempts {
     private final List<@Nullable Object> undoArguments = new ArrayList<>();
     private final Fingerprint fingerprint;
     private final int position;
+    private final @Nullable Method undo;
 
     /** Orders atomic attempts, which a timeout or hedge may run on other threads, and the outcome. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -46,7 +47,14 @@ final class StepCall implements DurableAttempts {
         this.arguments = arguments;
         fingerprint = Fingerprint.of(arguments);
         position = execution.nextPosition();
-        if (operation.undo != null) {
+        try {
+            undo = operation.undo == null || self == null
+                    ? operation.undo
+                    : Overrides.resolve(operation.undo, self.getClass());
+        } catch (RefusedCallException refused) {
+            throw execution.block(String.valueOf(refused.getMessage()), null);
+        }
+        if (undo != null) {
             Arrays.stream(arguments).forEach(each -> undoArguments.add(operation.values.copy(each)));
         }
     }
@@ -274,7 +282,6 @@ final class StepCall implements DurableAttempts {
     }
 
     private void registerUndo(@Nullable Object result) {
-        Method undo = operation.undo;
         if (undo != null) {
             if (undo.getParameterCount() > arguments.length) {
                 undoArguments.add(Optional.ofNullable(result));
