@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.SystemTime;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The background work for one store: claims due runs for a bounded pool, and purges expired ones. Thread-safe. */
 final class Engine {
@@ -37,6 +39,10 @@ final class Engine {
     private final Semaphore wakeups = new Semaphore(0);
     private final ThreadPoolExecutor workers;
     private final Thread poller;
+
+    /** A shared store has no hook of its own until it holds an object. */
+    private final @Nullable ExitHook atExit;
+
     private final Map<CountDownLatch, UUID> watchers = new ConcurrentHashMap<>();
 
     /** Runs that this process owns without executing them, because the store failed. */
@@ -53,6 +59,9 @@ final class Engine {
         workers = new ThreadPoolExecutor(
                 WORKERS, WORKERS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> thread("worker", task));
         workers.allowCoreThreadTimeOut(true);
+        atExit = environment == Environment.system()
+                ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
+                : null;
         poller = thread("poller", this::poll);
         poller.start();
     }
@@ -199,6 +208,9 @@ final class Engine {
         awaitShutdown(() -> !poller.isAlive()
                 && idle.availablePermits() == WORKERS
                 && all.stream().allMatch(each -> each.executions.get() == 0));
+        if (atExit != null) {
+            atExit.remove();
+        }
         workers.shutdown();
         monitoring.close();
         store.close();
