@@ -306,24 +306,30 @@ class PostgresWorkflowTest {
 
         @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
         @Test
-        void millionEndedRuns_slowNoClaim() {
-            long before = fastestClaimNanos("before");
+        void millionEndedRuns_slowNoClaim() throws Exception {
+            claimTwenty("before");
             sql.update(
                     "insert into reknit_run select id, 'order', n, lpad(n::text, 32, '0')::uuid, 1, 'DONE', 0, 0, 0, 1, 0,"
                             + " false, '', '', 0 from reknit_run_store, generate_series(1, 1000000) n");
-            assertThat(fastestClaimNanos("after")).isLessThan(before + 20_000_000);
+            claimTwenty("after");
+            Instance.await(() -> statistic("n_tup_upd") >= 40);
+            assertThat(statistic("seq_tup_read + idx_tup_fetch"))
+                    .as("rows read")
+                    .isLessThan(10_000);
             assertThat(store.purge(500)).isEqualTo(500);
         }
 
-        private long fastestClaimNanos(String prefix) {
-            long fastest = Long.MAX_VALUE;
+        private void claimTwenty(String prefix) {
             for (int i = 0; i < 20; i++) {
                 begin(prefix + i, RunState.WAITING);
-                long began = System.nanoTime();
                 assertThat(store.claim(SERVED, 32)).hasSize(1);
-                fastest = Math.min(fastest, System.nanoTime() - began);
             }
-            return fastest;
+        }
+
+        private long statistic(String expression) {
+            return sql.queryForObject(
+                    "select " + expression + " from pg_stat_user_tables where relid = 'reknit_run'::regclass",
+                    Long.class);
         }
     }
 
