@@ -3,10 +3,7 @@ package dev.reknit.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.reknit.Atomic;
-import dev.reknit.Fallback;
 import dev.reknit.Key;
-import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.Stores;
@@ -17,7 +14,6 @@ import dev.reknit.workflow.internal.WorkflowCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -34,30 +30,6 @@ class FolderWorkflowTest extends WorkflowSuite {
 
     @TempDir
     Path folder;
-
-    static final class Shelf {
-        int items;
-
-        @Workflow
-        String label(@Key int key, Object value) {
-            return value.toString();
-        }
-
-        @Step(undo = "putBack")
-        @Atomic
-        @Fallback(fallbackMethod = "soldOut")
-        boolean take() {
-            throw new IllegalStateException();
-        }
-
-        boolean soldOut() {
-            return false;
-        }
-
-        void putBack() {
-            items++;
-        }
-    }
 
     static final class Elsewhere {
         @Workflow(store = "other")
@@ -181,14 +153,7 @@ class FolderWorkflowTest extends WorkflowSuite {
 
     @Test
     void overriddenUndoMethod_compensates() {
-        Script other = new Script() {
-            @Override
-            @Step
-            void refund(Object payee, Optional<String> result) {
-                calls.add("voucher");
-                super.refund(payee, result);
-            }
-        };
+        Script other = new Overriding.RecordedUndo();
         script.code = () -> {
             throw new IllegalStateException(other.pay("a"));
         };
@@ -199,10 +164,7 @@ class FolderWorkflowTest extends WorkflowSuite {
 
     @Test
     void unrecordedUndoOverride_blocksBeforeItsStep() {
-        Script other = new Script() {
-            @Override
-            void refund(Object payee, Optional<String> result) {}
-        };
+        Script other = new Overriding.PlainUndo();
         script.code = () -> other.pay("a");
         assertThatThrownBy(this::run).hasMessageContainingAll("blocked", "refund", "@Step");
         assertThat(other.calls).isEmpty();
@@ -211,12 +173,7 @@ class FolderWorkflowTest extends WorkflowSuite {
     @Test
     void unrecordedStepOverride_isNotServed() {
         registration.close();
-        Script other = new Script() {
-            @Override
-            String pay(Object payee) {
-                return "cash";
-            }
-        };
+        Script other = new Overriding.PlainStep();
         assertThatThrownBy(() -> Engines.register(other)).hasMessageContainingAll("pay", "@Step");
     }
 
