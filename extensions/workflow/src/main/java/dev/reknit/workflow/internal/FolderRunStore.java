@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.workflow.RunState;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class FolderRunStore implements RunStore {
     /** Unowned runs by workflow, and the ended ones. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
 
+    private final RestoreGuard guard;
     private volatile boolean paused;
 
     /** Recovers the runs of a named store. */
@@ -53,6 +55,15 @@ public final class FolderRunStore implements RunStore {
             }
             forEach(this::enqueue);
             paused = shards.get(0).isPaused();
+            guard = new RestoreGuard(Stores.of(Environment.current()).named(store));
+            if (!guard.isApproved()) {
+                if (counts().isEmpty()) {
+                    guard.approve();
+                } else {
+                    paused = true;
+                    Environment.current().publish(WorkflowCode.WORKFLOW_STORE_RESTORED.with(store));
+                }
+            }
         } catch (RuntimeException failure) {
             close();
             throw failure;
@@ -344,6 +355,9 @@ public final class FolderRunStore implements RunStore {
     @Override
     public synchronized void setPaused(boolean value) {
         shards.get(0).setPaused(value);
+        if (!value) {
+            guard.approve();
+        }
         paused = value;
     }
 

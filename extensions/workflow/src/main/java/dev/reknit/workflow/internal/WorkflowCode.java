@@ -17,6 +17,11 @@ public enum WorkflowCode implements Condition {
     WORKFLOW_FAILED(Severity.WARN, "background run failed", "workflow key reason", "inspect it with reknit runs"),
     WORKFLOW_STORE_FAILED(
             Severity.WARN, "workflow store failed, runs resume when it recovers", "store reason", "check the store"),
+    WORKFLOW_STORE_RESTORED(
+            Severity.WARN,
+            "runs are paused because the store was restored or copied",
+            "store",
+            "check which steps would repeat, then resume with reknit runs"),
     WORKFLOW_BEAN_FAILED(
             Severity.WARN,
             "runs cannot be managed by JMX",

@@ -39,9 +39,14 @@ public final class UnfinishedRestore implements Folder {
         }
     }
 
-    /** Marks the folder. */
+    /** Marks the folder, and pauses the workflows of its store. */
     public void begin(String note) throws IOException {
-        if (folder.list().contains(UNBORN)) {
+        List<String> names = folder.list();
+        if (names.contains(StoreLayout.WORKFLOWS)) {
+            folder.delete(StoreLayout.WORKFLOWS);
+            folder.sync();
+        }
+        if (names.contains(UNBORN)) {
             folder.delete(UNBORN);
         }
         byte[] text = note.getBytes(StandardCharsets.UTF_8);

@@ -1,0 +1,43 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.runtime.store.DataFile;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.store.StoreLayout;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects a restored or copied store by the absence of {@link StoreLayout#WORKFLOWS}, which is created before the first
+ * run. A restore therefore needs neither keys nor any knowledge of the store's content.
+ */
+final class RestoreGuard {
+    private final @Nullable Folder folder;
+
+    RestoreGuard(Store store) {
+        folder = store.isStandby() ? null : store.files();
+    }
+
+    /** Returns whether runs may resume without an operator's decision. */
+    boolean isApproved() {
+        try {
+            return folder == null || folder.list().contains(StoreLayout.WORKFLOWS);
+        } catch (IOException failure) {
+            throw StoreException.on("Cannot list the files in " + folder, failure);
+        }
+    }
+
+    /** Lets runs resume until the next restore. */
+    void approve() {
+        if (folder == null || isApproved()) {
+            return;
+        }
+        try (DataFile file = folder.create(StoreLayout.WORKFLOWS)) {
+            file.force();
+            folder.sync();
+        } catch (IOException failure) {
+            throw StoreException.on("Cannot create " + StoreLayout.WORKFLOWS + " in " + folder, failure);
+        }
+    }
+}

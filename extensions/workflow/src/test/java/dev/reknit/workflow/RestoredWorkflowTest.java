@@ -1,0 +1,90 @@
+package dev.reknit.workflow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.runtime.backup.Backup;
+import dev.reknit.runtime.backup.BackupOptions;
+import dev.reknit.runtime.backup.BackupRepository;
+import dev.reknit.runtime.durable.StoreBackups;
+import dev.reknit.runtime.durable.StoreRestore;
+import dev.reknit.runtime.store.DiskFolder;
+import dev.reknit.runtime.store.Folder;
+import dev.reknit.workflow.internal.WorkflowCode;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A restored store repeats no step until an operator resumes it. */
+class RestoredWorkflowTest extends FolderFixture {
+    private BackupRepository backups;
+
+    @BeforeEach
+    void crashBetweenTwoSteps() {
+        backups = BackupRepository.open(root.resolve("backups"));
+        open("data/store");
+        Ledger ledger = new Ledger();
+        ledger.deposit(1);
+        script.code = () -> script.pay("a") + script.pay("b");
+        WorkflowSuite.crash(1, true, this::run);
+    }
+
+    @AfterEach
+    void closeBackups() {
+        backups.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data/store", "new"})
+    void restoredStore_startsPaused(String target) throws Exception {
+        Backup backup = StoreBackups.backUp(backups, journal(), BackupOptions.DEFAULTS);
+        run();
+        close();
+        try (Folder folder = DiskFolder.open(root.resolve(target))) {
+            new StoreRestore(backups, backup.source(), null).replacing(true).all(backup, folder);
+        }
+        assertPausedUntilResumed(target);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "new"})
+    void storeInARestoredFolder_startsPaused(String target) throws Exception {
+        Backup backup = backups.backUp(root.resolve("data"), BackupOptions.DEFAULTS);
+        run();
+        close();
+        backups.restore(backup, "", root.resolve(target), true, progress -> {});
+        assertPausedUntilResumed(target + "/store");
+    }
+
+    @Test
+    void storeWithARestoredObject_startsPaused() throws Exception {
+        Backup backup = StoreBackups.backUp(backups, journal(), BackupOptions.DEFAULTS);
+        close();
+        try (Folder folder = DiskFolder.open(root.resolve("data/store"))) {
+            new StoreRestore(backups, backup.source(), null)
+                    .replacing(true)
+                    .one(each -> each.toString().contains("Ledger"), StoreBackups.Moment.of(backup), folder);
+        }
+        assertPausedUntilResumed("data/store");
+    }
+
+    private void assertPausedUntilResumed(String folder) throws Exception {
+        script.calls.clear();
+        for (int start = 0; start < 2; start++) {
+            open(folder);
+            assertThat(store.isPaused()).isTrue();
+            assertThat(store.claim(Set.of("script#1"), 1)).isEmpty();
+            assertThat(store.claim("script", "k")).isNull();
+        }
+        store.setPaused(false);
+        assertThat(run()).isEqualTo("paid apaid b");
+        assertThat(script.calls).containsExactly("pay b");
+        assertThat(script.keys).hasSize(2);
+
+        open(folder);
+        assertThat(store.isPaused()).isFalse();
+        assertThat(events.withCode(WorkflowCode.WORKFLOW_STORE_RESTORED)).hasSize(2);
+    }
+}
