@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,10 +83,18 @@ public final class FolderRunStore implements RunStore {
         return shards.get(Math.floorMod(key.hashCode(), SHARDS));
     }
 
+    private static <T> T change(RunShard shard, Function<RunShard, T> work) {
+        return shard.change(() -> work.apply(shard));
+    }
+
+    private static <T> T read(RunShard shard, Function<RunShard, T> work) {
+        return shard.read(() -> work.apply(shard));
+    }
+
     private void forEach(Consumer<StoredRun> action) {
         for (RunShard each : shards) {
             List<StoredRun> runs = new ArrayList<>();
-            each.read(shard -> {
+            read(each, shard -> {
                 shard.forEach(runs::add);
                 return true;
             });
@@ -152,7 +161,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public StoredRun begin(StoredRun run, StoredRecord start) {
-        return shard(run.key()).change(shard -> {
+        return change(shard(run.key()), shard -> {
             StoredRun existing = shard.get(id(run));
             if (existing != null) {
                 return existing;
@@ -164,7 +173,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public boolean record(StoredRun run, StoredRecord record, RunState state) {
-        return shard(run.key()).change(shard -> {
+        return change(shard(run.key()), shard -> {
             StoredRun current = owned(shard, run);
             shard.append(run.id(), RunShard.Entry.of(record));
             if (current.state() != state || current.claims() != 0) {
@@ -176,7 +185,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public void release(StoredRun run, RunState state, long due, String reason, @Nullable StoredRecord last) {
-        shard(run.key()).change(shard -> {
+        change(shard(run.key()), shard -> {
             StoredRun current = owned(shard, run);
             if (last != null) {
                 shard.append(run.id(), RunShard.Entry.of(last));
@@ -199,8 +208,7 @@ public final class FolderRunStore implements RunStore {
             }
             queue(next.workflow()).remove(next);
             try {
-                shard(next.key())
-                        .change(shard -> take(shard, current(shard, next)))
+                change(shard(next.key()), shard -> take(shard, current(shard, next)))
                         .ifPresent(claimed::add);
             } catch (RuntimeException failure) {
                 enqueue(next);
@@ -217,8 +225,7 @@ public final class FolderRunStore implements RunStore {
     public @Nullable StoredRun claim(String name, String key) {
         return paused
                 ? null
-                : shard(key)
-                        .change(shard -> take(shard, shard.get(id(name, key))))
+                : change(shard(key), shard -> take(shard, shard.get(id(name, key))))
                         .orElse(null);
     }
 
@@ -237,15 +244,14 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRun find(String name, String key) {
-        return shard(key)
-                .read(shard -> Optional.ofNullable(shard.get(id(name, key))))
+        return read(shard(key), shard -> Optional.ofNullable(shard.get(id(name, key))))
                 .orElse(null);
     }
 
     @Override
     public List<StoredRecord> history(StoredRun run) {
         List<StoredRecord> history = new ArrayList<>();
-        shard(run.key()).read(shard -> history.addAll(shard.history(run)));
+        read(shard(run.key()), shard -> history.addAll(shard.history(run)));
         return history;
     }
 
@@ -284,7 +290,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public boolean cancel(StoredRun expected) {
-        return shard(expected.key()).change(shard -> {
+        return change(shard(expected.key()), shard -> {
             StoredRun run = current(shard, expected);
             if (run == null || run.state().hasEnded()) {
                 return false;
@@ -312,7 +318,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public boolean reset(StoredRun expected, RunState state, long due, String reason, int records) {
-        return shard(expected.key()).change(shard -> {
+        return change(shard(expected.key()), shard -> {
             StoredRun run = current(shard, expected);
             if (run == null || run.epoch() != expected.epoch() || run.state() != expected.state()) {
                 return false;
@@ -325,7 +331,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public boolean delete(StoredRun run) {
-        return shard(run.key()).change(shard -> remove(shard, run, Long.MAX_VALUE));
+        return change(shard(run.key()), shard -> remove(shard, run, Long.MAX_VALUE));
     }
 
     private static boolean remove(RunShard shard, StoredRun expected, long dueBy) {
@@ -343,8 +349,9 @@ public final class FolderRunStore implements RunStore {
         for (var batch : due(ENDED, limit)
                 .collect(Collectors.groupingBy(each -> shard(each.key())))
                 .entrySet()) {
-            purged += batch.getKey()
-                    .change(shard -> batch.getValue().stream()
+            purged += change(
+                    batch.getKey(),
+                    shard -> batch.getValue().stream()
                             .mapToInt(each -> remove(shard, each, each.due()) ? 1 : 0)
                             .sum());
             batch.getValue().forEach(queue(ENDED)::remove);

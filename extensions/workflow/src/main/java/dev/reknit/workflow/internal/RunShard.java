@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and {@link #read}. */
@@ -70,16 +70,19 @@ final class RunShard implements StoreChoice {
         return store;
     }
 
-    /** Makes changes that commit together, with the surrounding transaction if there is one. */
+    /**
+     * Makes changes that commit together, with the surrounding transaction if there is one. The work does not get the
+     * shard as an argument, because passing it to unwoven code would copy all of its runs.
+     */
     @Atomic
-    <T extends @Nullable Object> T change(Function<RunShard, T> work) {
-        return work.apply(this);
+    <T extends @Nullable Object> T change(Supplier<T> work) {
+        return work.get();
     }
 
     /** Reads committed state. */
     @Checkpointed
-    <T extends @Nullable Object> T read(Function<RunShard, T> work) {
-        return work.apply(this);
+    <T extends @Nullable Object> T read(Supplier<T> work) {
+        return work.get();
     }
 
     @Nullable
