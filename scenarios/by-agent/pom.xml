@@ -21,6 +21,11 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-scenarios-classes</artifactId>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Only built before this module; what the program sees is the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>
