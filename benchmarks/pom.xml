@@ -34,6 +34,7 @@
         <h2.version>2.4.240</h2.version>
         <sqlite.version>3.54.1.0</sqlite.version>
         <eclipsestore.version>2.1.3</eclipsestore.version>
+        <dbos.version>1.1.0-m6</dbos.version>
     </properties>
 
     <dependencies>
@@ -276,6 +277,21 @@
             <groupId>org.aspectj</groupId>
             <artifactId>aspectjweaver</artifactId>
         </dependency>
+        <!--
+            Workflows. The scope keeps them off the class path of the other benchmarks, where Spring would detect Kotlin.
+            They come last, so that the versions above win.
+        -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.dbos</groupId>
+            <artifactId>transact</artifactId>
+            <version>${dbos.version}</version>
+            <scope>provided</scope>
+        </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
@@ -391,6 +407,17 @@
                         <configuration>
                             <includeScope>runtime</includeScope>
                             <outputFile>${project.build.directory}/classpath.txt</outputFile>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>class-path-for-workflows.sh</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>build-classpath</goal>
+                        </goals>
+                        <configuration>
+                            <includeTypes>jar</includeTypes>
+                            <outputFile>${project.build.directory}/classpath-workflows.txt</outputFile>
                         </configuration>
                     </execution>
                 </executions>

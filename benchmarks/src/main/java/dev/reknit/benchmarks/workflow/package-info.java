@@ -1,0 +1,5 @@
+/** Workflows beside DBOS Transact. Start reading at {@link dev.reknit.benchmarks.workflow.WorkflowsRun}. */
+@NullMarked
+package dev.reknit.benchmarks.workflow;
+
+import org.jspecify.annotations.NullMarked;
