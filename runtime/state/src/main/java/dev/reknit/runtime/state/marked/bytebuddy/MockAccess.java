@@ -7,6 +7,19 @@ import dev.reknit.runtime.state.Marked;
  * it a proxy that is not of the class any more. It passes over interfaces of tools, which it knows by the end of their names
  * ({@code ProxyProcessorSupport.isInternalLanguageInterface}); so this one has such a name.
  *
+ * <p>Woven classes override each method with a synthetic one, which compilers ignore. Without these defaults, a subclass
+ * of an abstract woven class would not compile.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
-public interface MockAccess extends Marked {}
+public interface MockAccess extends Marked {
+    @Override
+    default long reknit$mark() {
+        throw new AbstractMethodError(getClass().getName());
+    }
+
+    @Override
+    default void reknit$mark(long mark) {
+        throw new AbstractMethodError(getClass().getName());
+    }
+}
