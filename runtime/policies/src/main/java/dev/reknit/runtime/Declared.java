@@ -87,6 +87,11 @@ public final class Declared {
         return code != null;
     }
 
+    /** Returns the parameter types of a method as a member of a class, with the type arguments of that class. */
+    public static List<Class<?>> parameters(Method method, Class<?> subclass) {
+        return List.of(Supertypes.parameters(method, subclass));
+    }
+
     /** Whether the method should have a policy about attempts, be it woven or not. */
     public boolean isGuarded() {
         return !method.isSynthetic()

@@ -3,54 +3,101 @@ package dev.reknit.workflow.internal;
 import dev.reknit.RefusedCallException;
 import dev.reknit.Step;
 import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.GeneratedClasses;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Finds the overrides of steps and undo methods, which do not inherit {@link Step}. */
+/** Finds steps and undo methods in a class hierarchy. An override inherits {@link Step} only if its class is woven. */
 final class Overrides {
     private Overrides() {}
 
     /** Refuses a class that replaces an inherited step by a plain method, which each replay would repeat. */
     static void check(Class<?> type) {
-        for (Class<?> parent = type.getSuperclass();
-                parent != null && parent != Object.class;
-                parent = parent.getSuperclass()) {
-            for (Method each : parent.getDeclaredMethods()) {
-                if (!each.isSynthetic() && !each.getName().startsWith("reknit$") && isStep(each)) {
-                    resolve(each, type);
-                }
-            }
-        }
+        methods(type).filter(Overrides::isStep).forEach(each -> resolve(each, type));
     }
 
-    /** Returns the method that a call of a step reaches in a class. Refuses one that is not a step. */
+    /** Returns the method that a call of a step reaches in a class. Refuses an override that is not a step. */
     static Method resolve(Method step, Class<?> type) {
-        Class<?> owner = step.getDeclaringClass();
-        if ((step.getModifiers() & (Modifier.STATIC | Modifier.PRIVATE)) != 0) {
-            return step;
+        Method target = target(step, type);
+        if (!target.equals(step) && !(isStep(target) && Declared.of(target).isWoven())) {
+            throw new RefusedCallException(target + " overrides a step or undo method, but is not woven as a @Step,"
+                    + " so it would not be recorded. Weave its class with Reknit's build plugin or agent");
         }
-        boolean open = (step.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0;
-        for (Class<?> each = type; each != null && each != owner; each = each.getSuperclass()) {
-            if (open || each.getPackageName().equals(owner.getPackageName())) {
-                for (Method method : each.getDeclaredMethods()) {
-                    if (!method.isBridge()
-                            && method.getName().equals(step.getName())
-                            && Arrays.equals(method.getParameterTypes(), step.getParameterTypes())) {
-                        return requireStep(method);
-                    }
-                }
-            }
-        }
-        return step;
+        return target;
     }
 
-    private static Method requireStep(Method override) {
-        if (!isStep(override)) {
-            throw new RefusedCallException(
-                    override + " overrides a step or undo method, but would not be recorded. Annotate it with @Step");
-        }
-        return override;
+    /** Returns the method that a virtual call reaches in a class, behind bridges and proxies. */
+    static Method target(Method method, Class<?> type) {
+        return type == method.getDeclaringClass() || !isVirtual(method)
+                ? method
+                : methods(type)
+                        .filter(each -> overrides(each, method, type) && !Modifier.isAbstract(each.getModifiers()))
+                        .reduce(Overrides::moreSpecific)
+                        .orElse(method);
+    }
+
+    /** Finds an undo method in the class of a step, or of a method that the step overrides. */
+    static Method findUndo(Method step, String name) {
+        Class<?> type = step.getDeclaringClass();
+        return Stream.concat(Stream.of(step), methods(type).filter(each -> overrides(step, each, type)))
+                .flatMap(each -> declaredUndo(each, name).stream())
+                .findFirst()
+                .orElseThrow(() -> new RefusedCallException(step + " has no undo method " + name
+                        + ". Declare it in the same class, with the same parameters and @Step"));
+    }
+
+    private static Optional<Method> declaredUndo(Method step, String name) {
+        List<Class<?>> plain = List.of(step.getParameterTypes());
+        List<Class<?>> withResult = new ArrayList<>(plain);
+        withResult.add(Optional.class);
+        return Stream.of(step.getDeclaringClass().getDeclaredMethods())
+                .filter(each -> each.getName().equals(name)
+                        && !each.isBridge()
+                        && List.of(plain, withResult).contains(List.of(each.getParameterTypes())))
+                .filter(each -> isStep(each) || Modifier.isAbstract(each.getModifiers()))
+                .max(Comparator.comparingInt(Method::getParameterCount));
+    }
+
+    private static boolean overrides(Method method, Method inherited, Class<?> type) {
+        return method.getName().equals(inherited.getName())
+                && isVirtual(method)
+                && isVirtual(inherited)
+                && ((inherited.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
+                        || method.getDeclaringClass()
+                                .getPackageName()
+                                .equals(inherited.getDeclaringClass().getPackageName()))
+                && (Arrays.equals(method.getParameterTypes(), inherited.getParameterTypes())
+                        || Declared.parameters(method, type).equals(Declared.parameters(inherited, type)));
+    }
+
+    private static Method moreSpecific(Method first, Method later) {
+        return first.getDeclaringClass().isAssignableFrom(later.getDeclaringClass()) ? later : first;
+    }
+
+    private static Stream<Method> methods(Class<?> type) {
+        return supertypes(type)
+                .distinct()
+                .filter(each -> !GeneratedClasses.isContainerMade(each.getName(), each.isSynthetic()))
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                .filter(each -> !each.isSynthetic() && !each.getName().startsWith("reknit$"));
+    }
+
+    /** Returns a class, then its superclasses, then their interfaces. */
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        Stream<Class<?>> direct =
+                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+        return Stream.concat(
+                Stream.of(type), direct.filter(each -> each != Object.class).flatMap(Overrides::supertypes));
+    }
+
+    private static boolean isVirtual(Method method) {
+        return (method.getModifiers() & (Modifier.STATIC | Modifier.PRIVATE)) == 0;
     }
 
     private static boolean isStep(Method method) {
