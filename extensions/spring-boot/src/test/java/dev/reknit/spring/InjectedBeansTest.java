@@ -1,7 +1,9 @@
 package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -146,6 +149,34 @@ class InjectedBeansTest {
                     });
         }
         assertThat(results).containsExactly("1 old1 Z true", "old2 own1", "2 new1 Z false", "new2 own2");
+        assertThat(output).doesNotContain("WARN", "ERROR");
+    }
+
+    static class Dispatcher {
+        @Autowired
+        private ObjectProvider<Mailer> mailers;
+
+        private int count;
+
+        @Atomic
+        void fail() {
+            count++;
+            mailers.getObject();
+            throw new IllegalStateException("failed");
+        }
+    }
+
+    @Test
+    void rollback_leavesTheBeanFactoryAlone(CapturedOutput output) {
+        new ApplicationContextRunner()
+                .withUserConfiguration(ReknitAutoConfiguration.class, Dispatcher.class)
+                .withBean("mailer", Mailer.class, Mailer::new, definition -> definition.setLazyInit(true))
+                .run(context -> {
+                    assertThatThrownBy(context.getBean(Dispatcher.class)::fail).hasMessage("failed");
+                    assertThat(context.getBean(Dispatcher.class).count).isZero();
+                    assertThat(context.getBeanFactory().containsSingleton("mailer"))
+                            .isTrue();
+                });
         assertThat(output).doesNotContain("WARN", "ERROR");
     }
 }

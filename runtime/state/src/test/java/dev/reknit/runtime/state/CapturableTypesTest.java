@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CapturableTypesTest {
-    private static final List<String> FOREIGN = List.of("org.slf4j.", "org.apache.", "org.jboss.");
+    private static final List<String> FOREIGN =
+            List.of("org.slf4j.", "org.apache.", "org.jboss.", "org.springframework.");
 
     @ParameterizedTest
     @CsvSource({
