@@ -42,6 +42,7 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
     private final DataSource target;
     private final DecisionTables tables;
     private final Deciders deciders;
+    private final DataSources registry;
     private final int commitTimeoutMillis;
     private final Map<String, Decisions> searched = new ConcurrentHashMap<>();
     private final @Nullable SpringConnections spring = SpringConnections.find();
@@ -59,6 +60,7 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
                 JdbcSettings.of(environment, Thread.currentThread().getContextClassLoader());
         this.target = target;
         this.deciders = Deciders.of(environment);
+        this.registry = DataSources.of(environment);
         this.commitTimeoutMillis = settings.commitTimeoutMillis();
         this.tables = new DecisionTables(this, settings.createsTables());
     }
@@ -76,7 +78,7 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
         AtomicDataSource created = new AtomicDataSource(target, environment);
         created.deciders.add(created.new Transactions());
         LeaseRegistry.of(environment).watch(created::atEnd);
-        DataSources.of(environment).atomic.add(0, created);
+        created.registry.atomic.add(0, created);
         return created;
     }
 
@@ -284,6 +286,7 @@ public final class AtomicDataSource implements DataSource, AutoCloseable {
     @Override
     public void close() throws Exception {
         if (target instanceof AutoCloseable pool) {
+            registry.retire(this);
             pool.close();
         }
     }

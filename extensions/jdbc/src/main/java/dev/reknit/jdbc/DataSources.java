@@ -53,6 +53,15 @@ public final class DataSources {
         resolver = lookup;
     }
 
+    /**
+     * Stops offering an atomic data source to workflows, because its pool closes.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void retire(AtomicDataSource dataSource) {
+        atomic.remove(dataSource);
+    }
+
     @Nullable
     DataSource find(String name) {
         DataSource known = registered.get(name);

@@ -11,7 +11,12 @@ final class NotCommittedException extends StoreException {
     private final SQLException reason;
 
     NotCommittedException(AtomicUnit unit, SQLException reason) {
-        super(unit + " was rolled back, because the database did not commit it: " + SqlAdvice.on(reason) + ".", reason);
+        this(unit + " was rolled back, because the database did not commit it: " + SqlAdvice.on(reason) + ".", reason);
+    }
+
+    /** A workflow also rebuilds a recorded failure by this constructor. */
+    private NotCommittedException(String message, SQLException reason) {
+        super(message, reason);
         this.reason = reason;
     }
 

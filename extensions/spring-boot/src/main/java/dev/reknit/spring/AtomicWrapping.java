@@ -1,25 +1,45 @@
 package dev.reknit.spring;
 
 import dev.reknit.jdbc.AtomicDataSource;
+import dev.reknit.jdbc.DataSources;
+import dev.reknit.runtime.Environment;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 
 /** Makes the primary data source an {@link AtomicDataSource}. */
-record AtomicWrapping(ConfigurableListableBeanFactory beans)
-        implements BeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory> {
+final class AtomicWrapping implements BeanPostProcessor, BeanFactoryInitializer<ListableBeanFactory>, DisposableBean {
+    private final ConfigurableListableBeanFactory beans;
+    private final DataSources registry = DataSources.of(Environment.current());
+    private final List<AtomicDataSource> wrappers = new CopyOnWriteArrayList<>();
+
+    AtomicWrapping(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        return bean instanceof DataSource pool
-                        && !(bean instanceof AtomicDataSource)
-                        && primary().contains(name)
-                ? AtomicDataSource.of(pool)
-                : bean;
+        if (bean instanceof DataSource pool
+                && !(bean instanceof AtomicDataSource)
+                && primary().contains(name)) {
+            AtomicDataSource wrapper = AtomicDataSource.of(pool);
+            wrappers.add(wrapper);
+            return wrapper;
+        }
+        return bean;
+    }
+
+    /** Spring closes the pool itself, which its wrapper does not notice. */
+    @Override
+    public void destroy() {
+        wrappers.forEach(registry::retire);
     }
 
     /** Creates it before the other beans, because the recovery of a durable one may have to ask the database. */

@@ -31,6 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -38,12 +39,13 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Workflows of beans, and the transactions of their steps. */
 @Timeout(180)
 class WorkflowsTest {
+    static final List<String> WAYS = List.of("this", "proxy", "atomic this", "atomic proxy");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     Path folder;
 
-    @Import({ReknitAutoConfiguration.class, Rows.class, Desk.class})
+    @Import({ReknitAutoConfiguration.class, Rows.class, Desk.class, Teller.class})
     @EnableTransactionManagement(proxyTargetClass = true)
     static class Application {}
 
@@ -103,29 +105,88 @@ class WorkflowsTest {
         }
     }
 
+    /** Fails after a transactional step, with the step's result as the message. */
+    static class Teller {
+        @Autowired
+        private JdbcTemplate jdbc;
+
+        @Autowired
+        private ObjectProvider<Teller> proxy;
+
+        @Workflow(name = "pay")
+        void pay(@Key String way, Ending ending) {
+            Teller teller = way.contains("proxy") ? proxy.getObject() : this;
+            throw new IllegalStateException(way.contains("atomic") ? teller.debitOnce(ending) : teller.debit(ending));
+        }
+
+        @Step(undo = "refund")
+        @Transactional
+        String debit(Ending ending) {
+            Rows.insert(jdbc);
+            switch (ending) {
+                case COMMIT -> {}
+                case ROLLBACK_ONLY ->
+                    TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+                case CAUGHT_ERROR -> assertThatThrownBy(() -> jdbc.execute("select 1 / 0"));
+            }
+            return "returned";
+        }
+
+        @Step(undo = "refund")
+        @Atomic
+        @Transactional
+        String debitOnce(Ending ending) {
+            return debit(ending);
+        }
+
+        @Transactional
+        void refund(Ending ending) {
+            assertThat(TransactionSynchronizationManager.isActualTransactionActive())
+                    .isTrue();
+        }
+    }
+
+    enum Ending {
+        COMMIT,
+        ROLLBACK_ONLY,
+        CAUGHT_ERROR
+    }
+
     static class LongTransaction {
         @Workflow
         @Transactional
         void run() {}
     }
 
-    private ApplicationContextRunner application(boolean atomic) {
+    ApplicationContextRunner application(boolean atomic) {
         return new ApplicationContextRunner()
                 .withUserConfiguration(Application.class)
-                .withPropertyValues(
-                        "reknit.stores.default.folder=" + folder.resolve("store-" + atomic),
-                        "reknit.jdbc.atomic=" + atomic);
+                .withPropertyValues(store(atomic))
+                .withPropertyValues("reknit.jdbc.atomic=" + atomic);
     }
 
-    private static Operations operations() {
+    /** Returns the properties of a store. A test has one for each value of {@code reknit.jdbc.atomic}. */
+    String[] store(boolean atomic) {
+        return new String[] {"reknit.stores.default.folder=" + folder.resolve("store-" + atomic)};
+    }
+
+    static Operations operations() {
         return new Operations(Engines.stores().get("default"));
+    }
+
+    /** Returns the records of a teller's step and of its undo method. */
+    static List<String> steps(String way) {
+        return operations().find("pay", way).records().stream()
+                .filter(each -> each.position() != 0)
+                .map(each -> each.position() < 0 ? "compensated" : each.kind())
+                .toList();
     }
 
     @Test
     void commitFails_noSuccessIsRecorded() {
         for (boolean atomic : List.of(false, true)) {
             application(atomic).run(context -> {
-                for (String way : List.of("this", "proxy", "atomic this", "atomic proxy")) {
+                for (String way : WAYS) {
                     assertThatThrownBy(() -> context.getBean(Desk.class).book(way, true))
                             .as(way)
                             .hasMessage("commit failed");
@@ -143,7 +204,7 @@ class WorkflowsTest {
     @Test
     void crashAtEachRecord_repeatsOnlyStepsThatAreNotAtomic() {
         application(true).run(context -> {
-            for (String way : List.of("this", "proxy", "atomic this", "atomic proxy")) {
+            for (String way : WAYS) {
                 assertThat(WorkflowCrashes.atEachRecord(
                                 () -> context.getBean(Desk.class).book(way, false)))
                         .isEqualTo("booked");

@@ -1,0 +1,70 @@
+package dev.reknit.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.reknit.samples.postgres.PostgresServer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** The same with a shared store in the application's PostgreSQL, and with commits that the server rejects. */
+@EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+class PostgresWorkflowsTest extends WorkflowsTest {
+    @AutoClose
+    private static PostgresServer server;
+
+    private final Map<Boolean, String> schemas = new HashMap<>();
+
+    @BeforeAll
+    static void startServer() throws Exception {
+        server = new PostgresServer();
+    }
+
+    @Override
+    String[] store(boolean atomic) {
+        return new String[] {
+            "rows.url=" + schemas.computeIfAbsent(atomic, unused -> server.newSchemaUrl()),
+            "reknit.stores.default.type=jdbc",
+            "reknit.stores.default.shared=on"
+        };
+    }
+
+    @Test
+    void deferredConstraintFails_noSuccessIsRecorded() {
+        commitIsRejected(
+                "alter table booking add unique (n), add parent int default 0 references booking (n) initially deferred",
+                "booking_parent_fkey");
+    }
+
+    private void commitIsRejected(String constraint, String error) {
+        application(true).run(context -> {
+            JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+            jdbc.execute(constraint);
+            for (String way : WAYS) {
+                assertThatThrownBy(() -> context.getBean(Teller.class).pay(way, Ending.COMMIT))
+                        .as(way)
+                        .hasStackTraceContaining(error)
+                        .hasMessageNotContaining("null");
+                assertThat(steps(way))
+                        .as(way)
+                        .isEqualTo(way.contains("atomic") ? List.of("FAILURE") : List.of("FAILURE", "compensated"));
+                assertThat(Rows.take(jdbc)).isZero();
+            }
+        });
+    }
+
+    @Test
+    void atomicStepWithoutAtomicDataSource_blocksTheRun() {
+        application(true).run(earlier -> assertThat(earlier).hasNotFailed()); // Its closed pool must not count.
+        application(false).run(context -> {
+            assertThatThrownBy(() -> context.getBean(Desk.class).book("atomic", false))
+                    .hasMessageContainingAll("is blocked", "AtomicDataSource");
+        });
+    }
+}
