@@ -24,6 +24,17 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-jdbc</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-sample-postgres</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.awaitility</groupId>
             <artifactId>awaitility</artifactId>
             <scope>test</scope>

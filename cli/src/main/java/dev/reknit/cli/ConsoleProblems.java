@@ -4,6 +4,7 @@ import dev.reknit.runtime.store.MemberStatus;
 import dev.reknit.runtime.view.BreakerView;
 import dev.reknit.runtime.view.GuardedView;
 import dev.reknit.runtime.view.PoolView;
+import dev.reknit.workflow.internal.RunReader.Run;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,10 +49,7 @@ final class ConsoleProblems {
         addStores(reading);
         addBackups(reading);
         addClusters(program);
-        program.blockedRuns().values().stream()
-                .flatMap(List::stream)
-                .forEach(run -> error(
-                        "workflows", "Run " + run.key() + " of " + run.name() + " is blocked", run.reason(), null));
+        program.blockedRuns().values().forEach(this::addBlocked);
         for (BreakerView each : reading.view().breakers()) {
             String title = "Breaker " + each.name() + " is " + words(each.state());
             if (each.state().equals("OPEN") || each.state().equals("FORCED_OPEN")) {
@@ -73,6 +71,11 @@ final class ConsoleProblems {
                                 Locale.ROOT, "%.1f of %.1f calls per second throw.", failures, rates.get("calls")));
             }
         }
+    }
+
+    void addBlocked(List<Run> runs) {
+        runs.forEach(run ->
+                error("workflows", "Run " + run.key() + " of " + run.name() + " is blocked", run.reason(), null));
     }
 
     private void addPool(PoolView pool) {

@@ -6,7 +6,6 @@ import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.runtime.store.MemberStatus;
-import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunReader.Run;
 import java.io.IOException;
@@ -108,8 +107,7 @@ final class ConsoleProgram implements AutoCloseable {
     private Map<String, List<Run>> readBlockedRuns() throws IOException {
         workflows = process.workflows();
         Map<String, List<Run>> blocked = new TreeMap<>();
-        workflows.forEach(
-                (store, runs) -> blocked.put(store, runs.list(null, RunState.BLOCKED, "", "", ConsoleRuns.PAGE)));
+        workflows.forEach((store, runs) -> blocked.put(store, ConsoleRuns.blocked(runs)));
         return blocked;
     }
 

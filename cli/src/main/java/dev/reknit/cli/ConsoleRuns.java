@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** The data of the console's workflow page. */
 final class ConsoleRuns {
-    static final int PAGE = 50;
+    private static final int PAGE = 50;
     private static final int MAX_RECORDS = 1_000;
 
     private ConsoleRuns() {}
@@ -35,6 +35,11 @@ final class ConsoleRuns {
         return page.with("hasMore", found.size() > PAGE)
                 .verbatim(
                         "runs", found.stream().limit(PAGE).map(ConsoleRuns::row).toList());
+    }
+
+    /** Returns the first blocked runs. */
+    static List<Run> blocked(RunReader runs) {
+        return runs.list(null, RunState.BLOCKED, "", "", PAGE);
     }
 
     private static ConsoleJson row(Run run) {

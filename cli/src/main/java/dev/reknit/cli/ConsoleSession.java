@@ -46,6 +46,7 @@ final class ConsoleSession implements AutoCloseable {
         backups = new ConsoleBackups(keys, repository);
         ConsoleStore store = new ConsoleStore(place, keys);
         store.verify();
+        store.watchRuns();
         stores.put("", store);
     }
 

@@ -8,9 +8,11 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,10 +33,12 @@ import org.jspecify.annotations.Nullable;
 final class ConsoleStore implements AutoCloseable {
     private static final int PAGE = 50;
     private static final int MAX_FINDINGS = 5;
+    private static final Duration RUNS_INTERVAL = Duration.ofSeconds(5);
 
     private final StorePlace place;
     private final @Nullable KeyProvider keys;
     private volatile @Nullable ConsolePoller<Verdict> verification;
+    private volatile @Nullable ConsolePoller<List<Run>> blockedRuns;
     private volatile @Nullable String encounteredDamage;
     private long generation = -1;
 
@@ -72,6 +76,17 @@ final class ConsoleStore implements AutoCloseable {
         });
     }
 
+    /** Starts polling the blocked runs, which a shared store can list without reading a journal. */
+    void watchRuns() {
+        if (place.pathIfAny() == null) {
+            blockedRuns = new ConsolePoller<>(RUNS_INTERVAL, () -> {
+                try (RunStore rows = place.sharedRuns(keys)) {
+                    return rows == null ? List.of() : ConsoleRuns.blocked(new Operations(rows));
+                }
+            });
+        }
+    }
+
     /** A write in progress can look like damage, but not twice in the same way. */
     private Findings confirmedFindings(StorePlace part) throws IOException {
         List<String> previous = List.of();
@@ -95,7 +110,7 @@ final class ConsoleStore implements AutoCloseable {
     }
 
     void report(ConsoleProblems to) {
-        String command = "reknit verify " + Texts.argument(place.toString());
+        String command = "reknit verify " + Texts.argument(place.forCommand());
         ConsolePoller<Verdict> poller = verification;
         Verdict verdict = poller == null ? null : poller.value();
         String failure = poller == null ? null : poller.failure();
@@ -105,6 +120,9 @@ final class ConsoleStore implements AutoCloseable {
             to.error("objects", "The store in " + place + " is damaged", damage, command);
         } else if (failure != null) {
             to.error("objects", "The store cannot be verified", failure, command);
+        }
+        if (blockedRuns != null) {
+            to.addBlocked(Objects.requireNonNullElse(blockedRuns.value(), List.of()));
         }
         String outdated = ClusterFiles.warning(place.pathIfAny());
         if (outdated != null) {
@@ -172,7 +190,7 @@ final class ConsoleStore implements AutoCloseable {
                 Index current = index(shared.getOrDefault(identity, place));
                 selected = new ConsoleObject(current.view, current.holdings, current.holdings.object(identity));
             }
-            return answer.apply(selected, query).with("place", place.toString());
+            return answer.apply(selected, query).verbatim("place", place.forCommand());
         });
     }
 
@@ -180,7 +198,7 @@ final class ConsoleStore implements AutoCloseable {
     ConsoleJson runs(Query query) {
         try (RunStore rows = place.sharedRuns(keys)) {
             if (rows != null) {
-                return ConsoleRuns.page(new Operations(rows), query).with("url", place.toString());
+                return ConsoleRuns.page(new Operations(rows), query).verbatim("url", place.forCommand());
             }
         }
         return read(
@@ -241,6 +259,9 @@ final class ConsoleStore implements AutoCloseable {
     public synchronized void close() {
         if (verification != null) {
             verification.close();
+        }
+        if (blockedRuns != null) {
+            blockedRuns.close();
         }
         dropIndex();
     }

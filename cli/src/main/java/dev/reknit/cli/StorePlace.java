@@ -41,6 +41,15 @@ record StorePlace(Location location) {
         return location.text();
     }
 
+    /**
+     * Returns the place for a suggested command: without a password, but with the store's name. Call it only for a store
+     * that exists, since a {@code #} could otherwise be part of the password.
+     */
+    String forCommand() {
+        int mark = location instanceof Location.Remote ? text().indexOf('#') : -1;
+        return mark < 0 ? toString() : new StorePlace(text().substring(0, mark)) + text().substring(mark);
+    }
+
     /** Returns this, or throws if no store can be at such a URL. */
     StorePlace supported() {
         locator();
@@ -105,7 +114,7 @@ record StorePlace(Location location) {
     @Nullable
     RunStore sharedRuns(@Nullable KeyProvider keys) {
         for (RunStoreLocator each : Parts.of(RunStoreLocator.class, StorePlace.class.getClassLoader())) {
-            RunStore runs = each.locate(text(), keys);
+            RunStore runs = each.locate(text(), keys == null ? new GivenKeys(null) : keys);
             if (runs != null) {
                 return runs;
             }

@@ -2,8 +2,10 @@ package dev.reknit.scenarios.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.acme.Checkout;
 import com.acme.Shop;
 import com.acme.Tickets;
+import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -252,6 +254,35 @@ class PagesTest {
                 console.process().waitFor();
             }
             assertThat(shop.ask("counting")).isEqualTo("false");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void sharedRuns_areShownByTheirUrl() throws Exception {
+        try (PostgresServer server = new PostgresServer()) {
+            sharedRuns(SharedStore.configure(server, folder, false));
+            SharedStore encrypted = SharedStore.configure(server, folder, true);
+            sharedRuns(encrypted);
+            try (Jvm console = Jvm.console(folder, encrypted.url())) {
+                browser.driver.get(console.readLine());
+                browser.click("Workflows").click("stuck").shows("k1", "--key-file");
+            }
+        }
+    }
+
+    private void sharedRuns(SharedStore store) throws IOException {
+        try (Jvm shop = Jvm.start(folder, Checkout.class.getName())) {
+            assertThat(shop.ask("stuck")).isEqualTo("BLOCKED");
+        }
+        try (Jvm console = Jvm.console(folder, (Object[]) store.arguments())) {
+            browser.driver.get(console.readLine());
+            browser.shows("Checked when the console started", "Run stuck of Checkout.place is blocked");
+            browser.click("Objects").shows("The store has no objects");
+            browser.click("Workflows").shows("declined Checkout.place 1 failed", "stuck Checkout.place 1 blocked");
+            browser.click("stuck")
+                    .shows("reserve result", "charge failure", "password=***#orders' retry Checkout.place stuck")
+                    .lacks(SharedStore.PASSWORD);
         }
     }
 }

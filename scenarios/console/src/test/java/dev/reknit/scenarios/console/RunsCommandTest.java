@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Checkout;
 import dev.reknit.cli.Reknit;
+import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,9 +15,10 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands that the workflow page offers, on a real application and its folder. */
+/** Runs the commands that the workflow page offers, on a real application and its store. */
 @Timeout(300)
 class RunsCommandTest {
     @TempDir
@@ -28,11 +30,7 @@ class RunsCommandTest {
         Path store = folder.resolve("runs");
         try (Jvm shop = Jvm.start(folder, Checkout.class.getName())) {
             long pid = shop.process().pid();
-            assertThat(shop.ask("stuck")).isEqualTo("BLOCKED");
-            Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
-                assertThat(runs(0, pid, "show Checkout.place preorder-1")).contains("waiting: until", "sleep");
-                assertThat(runs(0, pid, "show Checkout.place preorder-2")).contains("waiting: until", "sleep");
-            });
+            awaitRuns(shop, pid);
             assertThat(runs(1, pid, "--json")).hasLineCount(4).isEqualTo(runs(1, store, "--json"));
             assertThat(runs(0, pid, "--state failed")).contains("declined").doesNotContain("stuck");
             assertThat(runs(1, store, "show Checkout.place stuck"))
@@ -50,25 +48,74 @@ class RunsCommandTest {
         assertThat(runs(3, store, "resume")).contains("process id");
     }
 
-    private static void retries(Jvm shop, long pid) throws IOException {
-        runs(0, pid, "retry Checkout.place declined");
-        assertThat(shop.ask("declined")).isEqualTo("paid");
-        assertThat(runs(3, pid, "retry Checkout.place declined")).contains("is done");
-        runs(0, pid, "retry Checkout.place stuck");
-        assertThat(shop.ask("stuck")).isEqualTo("FAILED");
-        assertThat(runs(3, pid, "retry Checkout.place stuck")).contains("were compensated");
+    @Test
+    @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+    void sharedRuns_areOperatedByTheirUrl() throws Exception {
+        try (PostgresServer server = new PostgresServer()) {
+            SharedStore encrypted = SharedStore.configure(server, folder, true);
+            operate(encrypted);
+            assertThat(runs(0, encrypted.url(), "list")).contains("declined");
+            assertThat(runs(3, encrypted.url(), "show Checkout.place declined")).contains("k1", "--key-file");
+            assertThat(runs(
+                            3,
+                            encrypted.url(),
+                            "show Checkout.place declined --key-file " + SharedStore.keyFile(folder, 2)))
+                    .contains("k1 does not fit");
+            assertThat(runs(3, encrypted.url() + "-other", "pause")).contains("There is no store orders-other");
+            if (Boolean.getBoolean("reknit.slow")) {
+                operate(SharedStore.configure(server, folder, false));
+            }
+        }
     }
 
-    private static void endings(Jvm shop, long pid) throws IOException {
-        assertThat(runs(3, pid, "delete Checkout.place preorder-1")).contains("Cancel or abandon");
-        runs(0, pid, "cancel Checkout.place preorder-1");
-        runs(0, pid, "abandon Checkout.place preorder-2");
+    private void operate(SharedStore store) throws IOException {
+        try (Jvm shop = Jvm.start(folder, Checkout.class.getName())) {
+            awaitRuns(shop, store);
+            assertThat(runs(1, store, "--json"))
+                    .hasLineCount(4)
+                    .isEqualTo(runs(1, shop.process().pid(), "--json"));
+            assertThat(runs(0, store, "list Checkout.place --state failed"))
+                    .contains("declined")
+                    .doesNotContain("stuck");
+            assertThat(runs(1, store, "show Checkout.place stuck"))
+                    .containsPattern("failure +2 +charge .*IllegalStateException");
+            runs(0, store, "pause");
+            assertThat(runs(1, shop.process().pid(), "list")).contains("paused");
+            runs(0, store, "resume");
+            retries(shop, store);
+            endings(shop, store);
+        }
+        runs(0, store, "delete Checkout.place stuck");
+        assertThat(runs(0, store, "list")).contains("done", "abandoned").doesNotContain("stuck", "paused");
+    }
+
+    private static void awaitRuns(Jvm shop, Object place) throws IOException {
+        assertThat(shop.ask("stuck")).isEqualTo("BLOCKED");
+        Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            assertThat(runs(0, place, "show Checkout.place preorder-1")).contains("waiting: until", "sleep");
+            assertThat(runs(0, place, "show Checkout.place preorder-2")).contains("waiting: until", "sleep");
+        });
+    }
+
+    private static void retries(Jvm shop, Object place) throws IOException {
+        runs(0, place, "retry Checkout.place declined");
+        assertThat(shop.ask("declined")).isEqualTo("paid");
+        assertThat(runs(3, place, "retry Checkout.place declined")).contains("is done");
+        runs(0, place, "retry Checkout.place stuck");
+        assertThat(shop.ask("stuck")).isEqualTo("FAILED");
+        assertThat(runs(3, place, "retry Checkout.place stuck")).contains("were compensated");
+    }
+
+    private static void endings(Jvm shop, Object place) throws IOException {
+        assertThat(runs(3, place, "delete Checkout.place preorder-1")).contains("Cancel or abandon");
+        runs(0, place, "cancel Checkout.place preorder-1");
+        runs(0, place, "abandon Checkout.place preorder-2");
         assertThat(shop.ask("preorder-1")).isEqualTo("CANCELLED");
         assertThat(shop.ask("preorder-2")).isEqualTo("CANCELLED");
-        assertThat(runs(0, pid, "show Checkout.place preorder-1")).contains("release");
-        assertThat(runs(0, pid, "show Checkout.place preorder-2")).doesNotContain("release");
-        runs(0, pid, "delete Checkout.place preorder-1");
-        assertThat(runs(3, pid, "show Checkout.place preorder-1")).contains("There is no run");
+        assertThat(runs(0, place, "show Checkout.place preorder-1")).contains("release");
+        assertThat(runs(0, place, "show Checkout.place preorder-2")).doesNotContain("release");
+        runs(0, place, "delete Checkout.place preorder-1");
+        assertThat(runs(3, place, "show Checkout.place preorder-1")).contains("There is no run");
     }
 
     @Test
@@ -81,9 +128,12 @@ class RunsCommandTest {
     private static String runs(int exitCode, Object place, String arguments) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        String[] line = Stream.concat(Stream.of("runs", place.toString()), Stream.of(arguments.split(" ")))
+        String[] where = place instanceof SharedStore store ? store.arguments() : new String[] {place.toString()};
+        String[] line = Stream.of(new String[] {"runs"}, where, arguments.split(" "))
+                .flatMap(Stream::of)
                 .toArray(String[]::new);
         assertThat(Reknit.run(out, out, line)).as("%s", text).isEqualTo(exitCode);
+        assertThat(text.toString()).doesNotContain(SharedStore.PASSWORD);
         return text.toString();
     }
 }
