@@ -244,8 +244,13 @@ abstract class DecidingTransaction implements OuterTransaction {
     // ---- the commit
 
     @Override
+    public final boolean hasRolledBack() {
+        return group.stream().anyMatch(each -> each.isRolledBack);
+    }
+
+    @Override
     public final OuterTransaction elect(AtomicUnit of) {
-        if (group.stream().anyMatch(each -> each.isRolledBack)) {
+        if (hasRolledBack()) {
             throw new RolledBackException();
         }
         DecidingTransaction writer = null;

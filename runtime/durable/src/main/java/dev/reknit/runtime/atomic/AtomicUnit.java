@@ -32,6 +32,7 @@ public final class AtomicUnit extends HeldLocks {
     private final AtomicMeters meters;
     private final BiConsumer<AtomicUnit, UndoLog> objects;
     private final List<Participant> participants = new ArrayList<>(2);
+    private List<Runnable> deferred = List.of();
     private UUID id = NONE;
     private String changed = "";
     private int objectsChanged;
@@ -258,6 +259,37 @@ public final class AtomicUnit extends HeldLocks {
     public void failCall(String why) {
         rollbackOnly = why;
         failsCall = true;
+    }
+
+    /**
+     * Returns whether the application has rolled back its transaction during the running call.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public boolean isRolledBack() {
+        return outer != null && outer.hasRolledBack();
+    }
+
+    /**
+     * Defers a change until the commit, so that its object is locked last and briefly.
+     *
+     * @param change may call journaled methods, but not atomic ones
+     * @hidden Internal; not part of the API.
+     */
+    public void defer(Runnable change) {
+        deferred = new ArrayList<>(deferred);
+        deferred.add(change);
+    }
+
+    /**
+     * Makes the deferred changes. If one throws, the caller rolls back.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void applyDeferred() {
+        for (int i = 0; i < deferred.size(); i++) {
+            deferred.get(i).run();
+        }
     }
 
     private void beginOuter() {

@@ -12,6 +12,11 @@ public interface OuterTransaction extends Participant {
     /** Counts the writes so far that can only be rolled back with the whole transaction. */
     long changes();
 
+    /** Returns whether the application has rolled it back during the running atomic call. */
+    default boolean hasRolledBack() {
+        return false;
+    }
+
     /** It began before the atomic call, and is to end the unit when it ends itself. */
     void attach(PendingUnit unit);
 

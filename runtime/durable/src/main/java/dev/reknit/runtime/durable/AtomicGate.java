@@ -193,6 +193,12 @@ public final class AtomicGate {
                 return;
             }
             try {
+                unit.applyDeferred();
+            } catch (Throwable failure) {
+                failed(failure);
+                throw failure;
+            }
+            try {
                 TransactionUnit.end(unit, meters, () -> scope.succeeded(result, unit));
             } catch (RolledBackException asTheProgramWanted) {
                 return;

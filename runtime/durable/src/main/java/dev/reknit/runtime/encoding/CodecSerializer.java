@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The serializer of a class that has a {@link StateCodec}. */
 final class CodecSerializer<T> extends Serializer {
-    private final StateCodec<T> codec;
+    final StateCodec<T> codec;
 
     CodecSerializer(StateCodec<T> codec) {
         super(

@@ -110,6 +110,11 @@ public final class StateTypes {
         UnwovenParts.check(root, declared, failure);
     }
 
+    /** Returns the codec that saves a class; null if there is none. */
+    public static @Nullable StateCodec<?> codecOf(Class<?> type) {
+        return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
+    }
+
     StateOwners owners() {
         return owners;
     }

@@ -48,6 +48,7 @@ public abstract class HeldLocks {
     private final List<Object> retained = new ArrayList<>();
 
     private long limitNanos;
+    private boolean hasLimit;
     private @Nullable String refusal;
 
     /** Creates one that holds nothing. */
@@ -95,9 +96,17 @@ public abstract class HeldLocks {
         locks.forEach(to);
     }
 
-    /** How long a call may wait for a lock. */
+    /** Lets the next nested call set the lock timeout, because the outermost call only wraps it. */
+    public final void delegateLimit() {
+        hasLimit = false;
+    }
+
+    /** Sets how long a call may wait for a lock, unless an enclosing call has done so. */
     final void limit(long nanos) {
-        limitNanos = nanos;
+        if (!hasLimit) {
+            limitNanos = nanos;
+            hasLimit = true;
+        }
     }
 
     final long limitNanos() {

@@ -113,10 +113,10 @@ final class LogScope extends Scope {
         if (log.isBusy()) {
             return UNGUARDED;
         }
+        unit.limit(plan.lockNanos());
         boolean isNew = log.unit() != unit;
         if (isNew) {
             refuseWithin(log, plan);
-            unit.limit(plan.lockNanos());
             log.begin(unit);
         }
         LogScope scope;

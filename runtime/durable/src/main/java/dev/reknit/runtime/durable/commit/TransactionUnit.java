@@ -66,6 +66,12 @@ public final class TransactionUnit implements PendingUnit {
 
     @Override
     public void commit() {
+        try {
+            unit.applyDeferred();
+        } catch (Throwable failure) {
+            takeBack();
+            throw failure;
+        }
         end(unit, meters, () -> scope.committed(unit));
     }
 
