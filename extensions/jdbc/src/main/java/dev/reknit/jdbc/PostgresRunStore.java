@@ -35,6 +35,7 @@ final class PostgresRunStore implements RunStore {
     private static final String COLUMNS =
             "name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason";
     private static final String ACTIVE = "state in ('RUNNING', 'WAITING', 'UNDOING')";
+    private static final String UNSUSPECTED = "claims < " + StoredRun.SUSPECT_CLAIMS;
     private static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
 
     /** Unlike {@link Dialect#locking}, it puts no time limit on a transaction of the application. */
@@ -149,9 +150,9 @@ final class PostgresRunStore implements RunStore {
     }
 
     private static List<Boolean> append(Connection connection, boolean again, Object[] parameters) throws SQLException {
-        String sql =
-                "with r as (update reknit_run set state = ?, claims = 0" + OWNED + " returning id, cancelled), s as ("
-                        + StepRows.INSERT + (again ? " on conflict do nothing" : "") + ") select cancelled from r";
+        String sql = "with r as (update reknit_run set state = ?, claims = 0, reason = ''" + OWNED
+                + " returning id, cancelled), s as (" + StepRows.INSERT + (again ? " on conflict do nothing" : "")
+                + ") select cancelled from r";
         return Sql.list(connection, sql, row -> row.getBoolean(1), parameters);
     }
 
@@ -176,10 +177,12 @@ final class PostgresRunStore implements RunStore {
     }
 
     @Override
-    public List<StoredRun> claim(Set<String> workflows, int limit) {
+    public List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect) {
         clockOffsetMillis = call("read the time", (connection, again) -> clockOffset(database, connection));
         List<StoredRun> claimed = claimWhere(
-                "name || '#' || version = any (?) order by due limit ?", workflows.toArray(String[]::new), limit);
+                (oneSuspect ? "" : UNSUSPECTED + " and ") + "name || '#' || version = any (?) order by due limit ?",
+                workflows.toArray(String[]::new),
+                limit);
         long expired = polls.incrementAndGet() - TICKET_POLLS;
         unanswered.values().removeIf(poll -> poll < expired);
         return claimed;
@@ -194,11 +197,14 @@ final class PostgresRunStore implements RunStore {
         String owner = owner();
         String sql = "update reknit_run set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
                 + " state = case state when 'WAITING' then 'RUNNING' else state end"
-                + " where id = any (array(select id from reknit_run r where store = ? and " + ACTIVE + " and " + isDue()
+                + " where id = any (array(select distinct on (lane) id from" // All suspects share one lane.
+                + " (select id, due, case when " + UNSUSPECTED
+                + " then id end as lane from reknit_run r where store = ? and " + ACTIVE + " and " + isDue()
                 + " and not (select paused from reknit_run_store where id = ?)"
                 + " and case owner when '' then true when ? then ticket = any (?) else not exists"
                 + " (select from reknit_lease l where l.name = r.owner and expires > " + database.now() + ") end"
-                + " and " + condition + " for update skip locked))" + DURABLY + " returning " + COLUMNS;
+                + " and " + condition + " for update skip locked) c order by lane, due))" + DURABLY + " returning "
+                + COLUMNS;
         return call("claim runs", (connection, again) -> {
             long ticket = tickets.incrementAndGet();
             long[] lost =

@@ -251,9 +251,9 @@ class PostgresWorkflowTest {
         void expiredOwner_isFenced() {
             StoredRun run = begin("a", RunState.RUNNING);
             RunStore other = open(sharing(direct));
-            assertThat(other.claim(SERVED, 1)).isEmpty();
+            assertThat(other.claim(SERVED, 1, true)).isEmpty();
             sql.update("update reknit_lease set expires = 1 where name in (select owner from reknit_run)");
-            assertThat(other.claim(SERVED, 1)).hasSize(1);
+            assertThat(other.claim(SERVED, 1, true)).hasSize(1);
             assertThatThrownBy(() -> store.record(run, record(1), RunState.RUNNING))
                     .isInstanceOf(FencedException.class);
         }
@@ -271,7 +271,7 @@ class PostgresWorkflowTest {
             for (int message = 1; message <= 6; message++) {
                 wire.cutAt(wire.messages() + message, true);
                 begin("k" + message, RunState.WAITING);
-                StoredRun run = store.claim(SERVED, 9).get(0);
+                StoredRun run = store.claim(SERVED, 9, true).get(0);
                 store.record(run, record(1), RunState.RUNNING);
                 store.release(run, RunState.DONE, NEVER, "", record(2));
                 assertThat(store.history(run)).hasSize(3);
@@ -284,10 +284,10 @@ class PostgresWorkflowTest {
             store.release(begin("a", RunState.RUNNING), RunState.WAITING, due, "", null);
             Environment environment = sharing(direct);
             RunStore other = open(environment);
-            assertThat(other.claim(SERVED, 1)).isEmpty();
+            assertThat(other.claim(SERVED, 1, true)).isEmpty();
             JdbcSharedStore shared = (JdbcSharedStore) Stores.of(environment).shared("default", null);
             shared.database().withNow("(" + Dialect.POSTGRESQL.now() + " + 3600000)");
-            assertThat(other.claim(SERVED, 1)).hasSize(1);
+            assertThat(other.claim(SERVED, 1, true)).hasSize(1);
             assertThat(other.now()).isGreaterThan(due);
         }
 
@@ -322,7 +322,7 @@ class PostgresWorkflowTest {
         private void claimTwenty(String prefix) {
             for (int i = 0; i < 20; i++) {
                 begin(prefix + i, RunState.WAITING);
-                assertThat(store.claim(SERVED, 32)).hasSize(1);
+                assertThat(store.claim(SERVED, 32, true)).hasSize(1);
             }
         }
 

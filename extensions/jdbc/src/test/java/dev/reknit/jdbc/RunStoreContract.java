@@ -46,12 +46,12 @@ abstract class RunStoreContract {
         begin("due", RunState.WAITING);
         store.release(begin("later", RunState.RUNNING), RunState.WAITING, NEVER, "", null);
         store.release(begin("blocked", RunState.RUNNING), RunState.BLOCKED, 0, "why", null);
-        assertThat(store.claim(Set.of("order#2"), 9)).isEmpty();
+        assertThat(store.claim(Set.of("order#2"), 9, true)).isEmpty();
         store.setPaused(true);
         assertThat(store.isPaused()).isTrue();
-        assertThat(store.claim(SERVED, 9)).isEmpty();
+        assertThat(store.claim(SERVED, 9, true)).isEmpty();
         store.setPaused(false);
-        assertThat(store.claim(SERVED, 9))
+        assertThat(store.claim(SERVED, 9, true))
                 .singleElement()
                 .extracting(StoredRun::key, StoredRun::state, StoredRun::epoch, StoredRun::claims)
                 .containsExactly("due", RunState.RUNNING, 2L, 1);
@@ -80,7 +80,7 @@ abstract class RunStoreContract {
         StoredRun sleeper = begin("b", RunState.RUNNING);
         store.release(sleeper, RunState.WAITING, NEVER, "", null);
         store.cancel(sleeper);
-        assertThat(store.claim(SERVED, 9)).hasSize(2).allMatch(StoredRun::cancelled);
+        assertThat(store.claim(SERVED, 9, true)).hasSize(2).allMatch(StoredRun::cancelled);
     }
 
     @Test

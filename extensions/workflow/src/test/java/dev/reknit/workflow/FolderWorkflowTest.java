@@ -4,27 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Key;
+import dev.reknit.LockTimeoutException;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The suite in a folder, and the tests that need virtual time. */
+/**
+ * The suite in a folder, and the tests that do not depend on the kind of store.
+ */
 class FolderWorkflowTest extends WorkflowSuite {
-    private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
     private final VirtualTime time = VirtualTime.autoAdvancing();
 
@@ -54,75 +52,6 @@ class FolderWorkflowTest extends WorkflowSuite {
         assertThat(Engines.stores().get("other").find("Elsewhere.deposit", "2").state())
                 .isEqualTo(RunState.DONE);
         assertThat(store.counts()).isEmpty();
-    }
-
-    @Test
-    void sleep_runsNoFinallyBlock() {
-        script.tidy();
-        assertThat(script.calls).containsExactly("finally");
-        assertThat(time.now()).isGreaterThanOrEqualTo(Duration.ofHours(1));
-    }
-
-    @Test
-    void endedRun_expires() throws Exception {
-        run();
-        assertThat(store.purge(10)).isZero();
-        time.advance(Duration.ofHours(25));
-        until(() -> store.find("script", "k") == null);
-    }
-
-    @Test
-    void runThatKeepsEndingItsProcess_isBlocked() {
-        Workflows.start(this::run);
-        for (int i = 0; i < 5; i++) {
-            assertThat(store.claim("script", "k")).isNotNull();
-            restart();
-        }
-        assertThatThrownBy(this::run).hasMessageContaining("5 times without progress");
-    }
-
-    @Test
-    void unknownVersion_isLeftAloneAndReported() {
-        StoredRun odd = insert(2);
-        registration.resume();
-        until(() -> {
-            time.advance(Duration.ofMillis(100));
-            return !events.withCode(WorkflowCode.WORKFLOW_UNSERVED).isEmpty();
-        });
-        assertThat(store.find("script", "odd")).isEqualTo(odd);
-        assertThat(Environment.current().metrics().meters())
-                .anyMatch(each -> each.toString().contains("ft.workflow.runs"));
-    }
-
-    @Test
-    @Timeout(1800)
-    void sleepers_holdNoThread_andWakeOnlyWhenNotPaused() {
-        int runs = SLOW ? 100_000 : 100;
-        registration.resume();
-        IntStream.range(0, runs).forEach(i -> Workflows.start(() -> script.doze("k" + i)));
-        IntStream.range(0, runs).forEach(i -> parked("doze", "k" + i));
-        store.setPaused(true);
-        restart();
-        registration.resume();
-        time.advance(Duration.ofHours(1));
-        assertThat(store.claim(Set.of("doze#1"), 1)).isEmpty();
-        store.setPaused(false);
-
-        assertThat(IntStream.range(0, runs)
-                        .mapToObj(i ->
-                                Workflows.find("doze", "k" + i).orElseThrow().await(Duration.ofMinutes(20)))
-                        .distinct())
-                .hasSizeBetween(1, 32);
-    }
-
-    @Test
-    @Timeout(1800)
-    void longHistory_resumes() throws Exception {
-        int steps = SLOW ? 50_000 : 300;
-        script.code = () -> IntStream.range(0, steps).mapToLong(Script::twice).sum();
-        crash(steps, true, this::run);
-        restart();
-        assertThat(run()).isEqualTo((long) steps * (steps - 1));
     }
 
     @Test
@@ -187,5 +116,37 @@ class FolderWorkflowTest extends WorkflowSuite {
         crash(2, true, this::run);
         assertThatThrownBy(this::run).hasMessageContaining("was cancelled");
         assertThat(script.calls).containsExactly("pay a", "refund paid a");
+    }
+
+    @Test
+    void startInAFailedInnerCall_isRolledBackAlone() {
+        Script.commit(() -> {
+            Workflows.start(() -> script.run("outer", 1));
+            assertThatThrownBy(() -> Script.commit(() -> {
+                        Workflows.start(() -> script.run("inner", 1));
+                        Workflows.find("script", "outer").orElseThrow().cancel();
+                        throw new IllegalStateException("no");
+                    }))
+                    .hasMessage("no");
+        });
+        restart();
+        assertThat(store.find("script", "inner")).isNull();
+        assertThat(store.find("script", "outer").cancelled()).isFalse();
+    }
+
+    @Test
+    void lockTimeoutOfAStep_applies() throws Exception {
+        Account account = new Account("a");
+        script.code = () -> Script.commit(() -> {
+            account.deposit(1);
+            CompletableFuture<Long> reader = inThread(account::cents);
+            until(() -> {
+                time.advance(Duration.ofSeconds(1));
+                return reader.isDone();
+            });
+            assertThatThrownBy(reader::join).hasCauseInstanceOf(LockTimeoutException.class);
+        });
+        run();
+        assertThat(time.now()).isGreaterThanOrEqualTo(Duration.ofSeconds(500));
     }
 }

@@ -28,7 +28,7 @@ class RestoredWorkflowTest extends FolderFixture {
         Ledger ledger = new Ledger();
         ledger.deposit(1);
         script.code = () -> script.pay("a") + script.pay("b");
-        WorkflowSuite.crash(1, true, this::run);
+        StoreFixture.crash(1, true, this::run);
     }
 
     @AfterEach
@@ -75,7 +75,7 @@ class RestoredWorkflowTest extends FolderFixture {
         for (int start = 0; start < 2; start++) {
             open(folder);
             assertThat(store.isPaused()).isTrue();
-            assertThat(store.claim(Set.of("script#1"), 1)).isEmpty();
+            assertThat(store.claim(Set.of("script#1"), 1, true)).isEmpty();
             assertThat(store.claim("script", "k")).isNull();
         }
         store.setPaused(false);

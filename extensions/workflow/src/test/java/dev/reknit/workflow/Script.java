@@ -1,5 +1,6 @@
 package dev.reknit.workflow;
 
+import dev.reknit.Atomic;
 import dev.reknit.Fallback;
 import dev.reknit.Key;
 import dev.reknit.Retry;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /** Workflows whose code a test can replace, and steps that log their calls. */
 class Script {
@@ -112,6 +114,18 @@ class Script {
     @Step
     static int twice(int number) {
         return 2 * number;
+    }
+
+    @Step
+    @Atomic(lockTimeout = 500)
+    static boolean commit(Runnable work) {
+        work.run();
+        return true;
+    }
+
+    @Atomic
+    static <T> T atomically(Supplier<T> work) {
+        return work.get();
     }
 
     private void log(String call) {

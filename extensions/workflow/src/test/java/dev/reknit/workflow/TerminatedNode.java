@@ -33,7 +33,7 @@ final class TerminatedNode {
     @Retry(maxRetries = 1)
     void work(String key) {
         inSteps.countDown();
-        WorkflowSuite.until(ExitHook::isExiting);
+        StoreFixture.until(ExitHook::isExiting);
         if (key.equals("fails")) {
             throw new IllegalStateException("the pool is closed");
         }

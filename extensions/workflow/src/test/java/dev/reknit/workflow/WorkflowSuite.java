@@ -5,51 +5,41 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.RefusedCallException;
-import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.store.Stores;
-import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.workflow.internal.Engines;
-import dev.reknit.workflow.internal.Hooks;
-import dev.reknit.workflow.internal.Registration;
-import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.StoredRecord;
-import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
+import dev.reknit.workflow.testing.WorkflowCrashes;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The behavior of workflows on any store. Runs execute on the test's thread, unless a test resumes the registration. */
-@Timeout(120)
-public abstract class WorkflowSuite {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
-
-    final Script script = new Script() {};
-    final RecordedEvents events = new RecordedEvents();
-    Registration registration;
-    RunStore store;
-    private Environment environment;
-    private Environment.Binding binding;
-
-    static final class Crash extends Error {
-        private static final long serialVersionUID = 1;
-    }
+/** Recording, replay and compensation on any store. */
+public abstract class WorkflowSuite extends StoreFixture {
 
     static final class Declined extends Exception {
         private static final long serialVersionUID = 1;
@@ -62,70 +52,6 @@ public abstract class WorkflowSuite {
             this.code = code;
             this.thread = thread;
         }
-    }
-
-    /** Returns an environment whose default store is empty. */
-    protected abstract Environment environment() throws Exception;
-
-    @BeforeEach
-    protected final void openStore() throws Exception {
-        environment = environment();
-        environment.add(events);
-        binding = environment.bind();
-        restart();
-    }
-
-    @AfterEach
-    protected final void closeStore() {
-        Hooks.LISTENERS.clear();
-        Stores.of(environment).close();
-        environment.remove(events);
-        binding.close();
-    }
-
-    final void restart() {
-        Stores.of(environment).close();
-        registration = Engines.register(script);
-        store = Engines.stores().get("default");
-    }
-
-    static void crash(int record, boolean after, Workflows.Call call) {
-        Hooks.LISTENERS.add((name, key, index, durable) -> {
-            if (index == record && durable == after) {
-                throw new Crash();
-            }
-        });
-        assertThatThrownBy(call::run).isInstanceOf(Crash.class);
-        Hooks.LISTENERS.clear();
-    }
-
-    final Object run() throws Exception {
-        return script.run("k", 1);
-    }
-
-    private void retry(String name) {
-        assertThat(store.reset(store.find(name, "k"), RunState.WAITING, 0, "retry", Integer.MAX_VALUE))
-                .isTrue();
-    }
-
-    private static String cancel() {
-        Workflows.find("script", "k").orElseThrow().cancel();
-        return "result";
-    }
-
-    static void until(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
-            Thread.yield();
-        }
-    }
-
-    final StoredRun parked(String name, String key) {
-        until(() -> {
-            StoredRun run = store.find(name, key);
-            return run.state() == RunState.WAITING && run.due() > store.now() + 60_000;
-        });
-        return store.find(name, key);
     }
 
     @Test
@@ -239,6 +165,76 @@ public abstract class WorkflowSuite {
     }
 
     @Test
+    public void openTransactionsThatStartRuns_blockNeitherEachOtherNorOtherRuns() throws Exception {
+        CountDownLatch started = new CountDownLatch(2);
+        CompletableFuture<Boolean> commit = new CompletableFuture<>();
+        List<CompletableFuture<Boolean>> transactions = Stream.of("a", "b")
+                .map(prefix -> inThread(() -> Script.atomically(() -> {
+                    IntStream.range(0, 32).forEach(i -> Workflows.start(() -> script.run(prefix + i, 1)));
+                    started.countDown();
+                    return commit.join();
+                })))
+                .toList();
+        try {
+            until(() -> started.getCount() == 0 || transactions.stream().anyMatch(Future::isDone));
+            run();
+            assertThat(Workflows.find("script", "a0")).isEmpty();
+        } finally {
+            commit.complete(true);
+        }
+        transactions.forEach(CompletableFuture::join);
+        restart();
+        assertThat(store.list("script", RunState.WAITING, "", "", 100)).hasSize(64);
+    }
+
+    @Test
+    public void oneKeyStartedInManyTransactions_isOneRun() {
+        script.code = () -> script.pay("a");
+        registration.resume();
+        List<CompletableFuture<WorkflowRun>> starts = IntStream.range(0, 8)
+                .mapToObj(i -> inThread(() -> Script.atomically(() -> Workflows.start(this::run))))
+                .toList();
+        assertThat(starts).extracting(each -> each.join().await(PATIENCE)).containsOnly("paid a");
+        assertThat(script.calls).hasSize(1);
+    }
+
+    @Test
+    public void oneKeyStartedTwiceInATransaction_comparesTheArguments() {
+        Script.atomically(() -> {
+            Workflows.start(this::run);
+            assertThatThrownBy(() -> Workflows.start(() -> script.run("k", 2))).hasMessageContaining("other arguments");
+            return Workflows.start(this::run);
+        });
+        assertThat(store.history(store.find("script", "k"))).hasSize(1);
+    }
+
+    @Test
+    public void startInAnAtomicStep_commitsWithItsRecord() throws Exception {
+        script.code = () -> Script.commit(() -> IntStream.range(0, 8).forEach(i -> Workflows.start(script::tidy)));
+        WorkflowCrashes.atEachRecord(this::run);
+        assertThat(store.list("tidy", null, "", "", 100)).hasSize(8);
+    }
+
+    @Test
+    public void deadlockBetweenAtomicSteps_failsNeitherRun() {
+        List<Account> accounts = List.of(new Account("a"), new Account("b"));
+        AtomicInteger attempts = new AtomicInteger();
+        CountDownLatch locked = new CountDownLatch(2);
+        script.code = () -> Script.commit(() -> {
+            int first = attempts.getAndIncrement() % 2;
+            accounts.get(first).deposit(1);
+            locked.countDown();
+            until(() -> locked.getCount() == 0);
+            accounts.get(1 - first).deposit(1);
+        });
+        Stream.of("x", "y")
+                .map(key -> inThread(() -> catchThrowable(() -> script.run(key, 1))))
+                .toList()
+                .forEach(each -> assertThat(each.join()).isNull());
+        assertThat(accounts).extracting(Account::cents).containsExactly(2L, 2L);
+    }
+
+    @Test
     public void callsThatCannotBeRecorded_areRefused() {
         Ledger ledger = new Ledger();
         assertThatThrownBy(() -> new Script().nap("k")).hasMessageContaining("Workflows.serve");
@@ -282,11 +278,55 @@ public abstract class WorkflowSuite {
         assertThat(events.withCode(WorkflowCode.WORKFLOW_BLOCKED)).hasSize(3);
     }
 
-    final StoredRun insert(int version) {
-        return store.begin(
-                new StoredRun(
-                        "script", "odd", UUID.randomUUID(), version, RunState.WAITING, 0, 0, 1000, 0, 0, false, ""),
-                new StoredRecord(0, 0, StoredRecord.Kind.START, "", 0, 0, "", new byte[] {1}));
+    @Test
+    public void addedField_replays_butAnotherValueBlocks(@TempDir Path root) throws Exception {
+        try (URLClassLoader before = compile(root.resolve("before"), "String name");
+                URLClassLoader after = compile(root.resolve("after"), "String name, int rank")) {
+            pay(before, "ann");
+            crash(1, true, this::run);
+            crash(1, true, () -> script.run("other", 1));
+            script.calls.clear();
+            restart();
+
+            pay(after, "ann", 7);
+            assertThat(run()).isEqualTo("paid Payee[name=ann]");
+            pay(before, "bob");
+            assertThatThrownBy(() -> script.run("other", 1)).hasMessageContaining("pay with other arguments");
+            assertThat(script.calls).isEmpty();
+        }
+    }
+
+    private void pay(ClassLoader version, Object... fields) throws Exception {
+        Object payee = version.loadClass("Payee").getConstructors()[0].newInstance(fields);
+        script.code = () -> script.pay(payee);
+    }
+
+    private static URLClassLoader compile(Path folder, String fields) throws Exception {
+        Files.createDirectory(folder);
+        Path source = Files.writeString(folder.resolve("Payee.java"), "public record Payee(" + fields + ") {}");
+        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+        assertThat(javac.run(System.out, System.err, "-cp", folder.toString(), source.toString()))
+                .isZero();
+        return new URLClassLoader(new URL[] {folder.toUri().toURL()});
+    }
+
+    @Test
+    public void payeesInAnotherOrder_block_whateverTheirType() {
+        List<Function<String, Object>> types =
+                List.of(name -> name, Iban::new, Pattern::compile, AtomicReference::new, Optional::of);
+        for (int i = 0; i < types.size(); i++) {
+            String key = "k" + i;
+            Function<String, Object> type = types.get(i);
+            List<String> payees = new ArrayList<>(List.of("ann", "bob"));
+            script.calls.clear();
+            script.code = () -> payees.stream().map(type).map(script::pay).toList();
+            crash(1, true, () -> script.run(key, 1));
+            crash(2, false, () -> script.run(key, 1));
+
+            Collections.reverse(payees);
+            assertThatThrownBy(() -> script.run(key, 1)).hasMessageContainingAll("blocked", "pay with other arguments");
+            assertThat(script.calls).hasSize(2);
+        }
     }
 
     @Test
@@ -370,6 +410,15 @@ public abstract class WorkflowSuite {
     }
 
     @Test
+    public void abandon_endsABlockedRunWithoutCompensation() {
+        script.code = () -> script.pay("a") + script.act(Stream::empty);
+        assertThatThrownBy(this::run).hasMessageContaining("cannot be saved");
+        new Operations(store).abandon("script", "k");
+        assertThatThrownBy(this::run).hasMessageContaining("was cancelled");
+        assertThat(script.calls).containsExactly("pay a", "act");
+    }
+
+    @Test
     public void interruptedCaller_leavesTheRunGoing() throws Exception {
         script.code = () -> script.act(() -> {
             throw new InterruptedException();
@@ -408,12 +457,12 @@ public abstract class WorkflowSuite {
 
     @Test
     public void cancelInAStepAndAnUndo_compensates_andAFailedUndoBlocks() {
-        script.code = () -> script.pay("a") + script.act(WorkflowSuite::cancel) + script.pay("b");
+        script.code = () -> script.pay("a") + script.act(StoreFixture::cancel) + script.pay("b");
         script.inUndo = () -> {
             throw new IllegalStateException();
         };
         assertThatThrownBy(this::run).hasMessageContainingAll("blocked", "refund");
-        script.inUndo = WorkflowSuite::cancel;
+        script.inUndo = StoreFixture::cancel;
         retry("script");
         assertThatThrownBy(this::run).hasMessageContaining("was cancelled");
         assertThat(script.calls).containsExactly("pay a", "act", "revert result", "refund paid a");

@@ -12,10 +12,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Engine {
     static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private static final int WORKERS = 32;
     private static final int PURGE_BATCH = 500;
     private static final long UPKEEP_MILLIS = 10_000;
+    private static final long REFRESH_MILLIS_PER_RUN = 10;
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     final Environment environment;
@@ -35,10 +34,14 @@ final class Engine {
     final Set<Operation> warned = ConcurrentHashMap.newKeySet();
     private final String name;
     private final Monitoring monitoring;
-    private final Semaphore idle = new Semaphore(WORKERS);
+
     private final Semaphore wakeups = new Semaphore(0);
-    private final ThreadPoolExecutor workers;
-    private final Thread poller;
+    private final Semaphore upkeepWakeups = new Semaphore(0);
+    private final Workers workers;
+    private final List<Thread> pollers;
+
+    /** The {@linkplain StoredRun#isSuspect suspect} run that is executing. A crash counts against no second one. */
+    private final AtomicReference<@Nullable StoredRun> suspect = new AtomicReference<>();
 
     /** A shared store has no hook of its own until it holds an object. */
     private final @Nullable ExitHook atExit;
@@ -56,14 +59,14 @@ final class Engine {
         this.store = store;
         this.environment = environment;
         monitoring = new Monitoring(name, store, environment);
-        workers = new ThreadPoolExecutor(
-                WORKERS, WORKERS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> thread("worker", task));
-        workers.allowCoreThreadTimeOut(true);
+        workers = new Workers(task -> thread("worker", task), this::wake);
         atExit = environment == Environment.system()
                 ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
                 : null;
-        poller = thread("poller", this::poll);
-        poller.start();
+        pollers = List.of(
+                thread("poller", () -> poll(wakeups, this::dispatch)),
+                thread("upkeep", () -> poll(upkeepWakeups, this::upkeep)));
+        pollers.forEach(Thread::start);
     }
 
     private Thread thread(String role, Runnable task) {
@@ -75,15 +78,13 @@ final class Engine {
         });
     }
 
-    private void poll() {
+    private void poll(Semaphore signals, Runnable task) {
         while (!closed) {
             try {
-                boolean unused = wakeups.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
-                wakeups.drainPermits();
+                boolean unused = signals.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
+                signals.drainPermits();
                 if (!closed) {
-                    unreleased.forEach(this::release);
-                    claim();
-                    upkeep();
+                    task.run();
                 }
             } catch (InterruptedException | RuntimeException | Error failure) {
                 report(failure);
@@ -91,27 +92,42 @@ final class Engine {
         }
     }
 
-    private void claim() {
+    private void dispatch() {
+        unreleased.forEach(this::release);
         Map<String, Served> ready = new HashMap<>(served);
         ready.values().removeIf(each -> !each.resumed || each.isStopping());
-        if (ready.isEmpty() || idle.availablePermits() == 0) {
-            return;
-        }
-        for (StoredRun run : store.claim(ready.keySet(), idle.availablePermits())) {
-            Served workflow = Objects.requireNonNull(ready.get(run.workflow()));
-            idle.acquireUninterruptibly();
-            workers.execute(() -> {
-                try {
-                    Thread.currentThread().setContextClassLoader(workflow.operation.values.loader);
-                    workflow.execute(run, null, true);
-                } finally {
-                    idle.release();
-                    wake();
-                }
-            });
+        if (!ready.isEmpty()) {
+            workers.fill(free -> store.claim(ready.keySet(), free, suspect.get() == null).stream()
+                    .map(run -> task(run, Objects.requireNonNull(ready.get(run.workflow()))))
+                    .toList());
         }
     }
 
+    private Runnable task(StoredRun run, Served workflow) {
+        if (run.claims() > StoredRun.SUSPECT_CLAIMS) { // It was suspect before this claim.
+            suspect.set(run);
+        }
+        return () -> {
+            try {
+                Thread.currentThread().setContextClassLoader(workflow.operation.values.loader);
+                workflow.execute(run, null, true);
+            } finally {
+                clearSuspect(run);
+            }
+        };
+    }
+
+    /** Admits the next suspect, because a run has made progress, waits or has stopped. */
+    void clearSuspect(StoredRun run) {
+        suspect.compareAndSet(run, null);
+    }
+
+    /** Returns how often a run that waits on its thread reads its state, so that many of them put little load on the store. */
+    long refreshMillis() {
+        return Math.max(TimeUnit.NANOSECONDS.toMillis(POLL_NANOS), REFRESH_MILLIS_PER_RUN * workers.waiting());
+    }
+
+    /** Has its own thread, because counting reads all retained runs. */
     private void upkeep() {
         long now = store.now();
         if (now < nextUpkeep || served.isEmpty()) {
@@ -121,7 +137,7 @@ final class Engine {
             monitoring.refresh(nextUpkeep == 0 ? any -> true : served::containsKey);
             nextUpkeep = now + UPKEEP_MILLIS;
         } else {
-            wake();
+            upkeepWakeups.release();
         }
     }
 
@@ -134,7 +150,9 @@ final class Engine {
             StoredRun current =
                     halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
             if (current != null && current.isActive()) { // An end whose answer was lost must stay.
-                store.release(run, halt.state, halt.due, halt.reason, null);
+                StoredRecord last = halt.unwritten;
+                boolean isMissing = last != null && store.history(run).size() == last.index();
+                store.release(run, halt.state, halt.due, halt.reason, isMissing ? last : null);
             }
             unreleased.remove(run);
         } catch (FencedException taken) {
@@ -203,10 +221,11 @@ final class Engine {
     void close() {
         closed = true;
         wake();
+        upkeepWakeups.release();
         List<Served> all = List.copyOf(served.values());
         all.forEach(each -> each.closed = true);
-        awaitShutdown(() -> !poller.isAlive()
-                && idle.availablePermits() == WORKERS
+        awaitShutdown(() -> pollers.stream().noneMatch(Thread::isAlive)
+                && workers.isIdle()
                 && all.stream().allMatch(each -> each.executions.get() == 0));
         if (atExit != null) {
             atExit.remove();

@@ -176,7 +176,7 @@ public final class Engines {
                             + " cannot commit with the surrounding call. Use an @Atomic method, or a transaction of an AtomicDataSource");
         }
         started.add(served.begin(arguments, false));
-        served.engine.wake();
+        afterTransaction(served.engine::wake);
         return Failures.zero(workflow.method.getReturnType());
     }
 
@@ -184,7 +184,16 @@ public final class Engines {
         return inOwnTransaction() || Hooks.IN_TRANSACTION.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
-    private static boolean inOwnTransaction() {
+    /** Runs a task when the atomic unit of this thread has ended, or now if there is none. */
+    static void afterTransaction(Runnable task) {
+        if (AtomicUnit.current() == null) {
+            task.run();
+        } else {
+            UndoLog.afterScopes(task);
+        }
+    }
+
+    static boolean inOwnTransaction() {
         return AtomicUnit.current() != null
                 || Deciders.of(Environment.current()).current() != null;
     }
@@ -229,14 +238,16 @@ public final class Engines {
 
     /** Implements {@link Workflows#find}. */
     public static Optional<WorkflowRun> find(String name, Object key) {
-        Served served = visible().values().stream()
-                .flatMap(each -> each.served.values().stream())
-                .filter(each -> each.operation.name().equals(name))
+        Served served = served().filter(each -> each.operation.name().equals(name))
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException("No workflow " + name
                         + " is served. Use its name, by default Class.method, after Workflows.serve"));
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
                 .map(run -> new RunHandle(served, run, null));
+    }
+
+    static Stream<Served> served() {
+        return visible().values().stream().flatMap(each -> each.served.values().stream());
     }
 
     /** Returns whether a step that this thread calls now is recorded. */

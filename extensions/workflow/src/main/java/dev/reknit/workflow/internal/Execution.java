@@ -1,8 +1,7 @@
 package dev.reknit.workflow.internal;
 
-import dev.reknit.LockTimeoutException;
-import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.RunState;
@@ -14,11 +13,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +49,12 @@ final class Execution {
     private boolean cancelled;
     private @Nullable Runnable leaveBody;
     private volatile @Nullable Halt halt;
+
+    /** A record that the store has failed to write. It is written with the release, so that its step is not repeated. */
+    private @Nullable StoredRecord unwritten;
+
+    /** Whether it stops at the end of the history, before any wait, step or write. */
+    private boolean onlyReplays;
 
     /** A compensation that is due if the run fails. */
     record Undo(int position, Method method, @Nullable Object self, List<@Nullable Object> arguments) {}
@@ -101,6 +104,23 @@ final class Execution {
             return release(stop);
         } catch (Throwable broken) {
             return release(block("it cannot be executed", broken));
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    /** Replays a history that has no end, and returns the reason for stopping. It executes no step, and writes nothing. */
+    Halt verify(List<StoredRecord> saved) {
+        CURRENT.set(this);
+        onlyReplays = true;
+        history = saved;
+        try {
+            end(body());
+            throw new IllegalStateException("a replay has written the end of its run");
+        } catch (Halt stop) {
+            return stop;
+        } catch (Throwable broken) {
+            return block("it cannot be executed", broken);
         } finally {
             CURRENT.remove();
         }
@@ -311,21 +331,50 @@ final class Execution {
 
     /** Returns when a time has come or the run is cancelled. Halts instead if the wait is long and that is safe. */
     void await(long due, Class<?> owner, String called) {
+        checkLive();
         if (!isCancelled() && due - now() > MAX_THREAD_WAIT_MILLIS && (undoing || workflow.canUnwind(owner, called))) {
             throw halt(undoing ? RunState.UNDOING : RunState.WAITING, due, "", null);
         }
         checkOutcome(null);
+        if (!isCancelled() && now() < due) {
+            engine.clearSuspect(run);
+            Workers.Wait wait = Workers.beginWait();
+            try (wait) {
+                sleepUntil(due);
+            }
+            checkOutcome(null);
+            refresh();
+        }
+    }
+
+    private void sleepUntil(long due) {
+        long refreshed = now();
         while (!isCancelled() && now() < due) {
+            if (now() - refreshed >= engine.refreshMillis()) {
+                refresh();
+                refreshed = now();
+                continue;
+            }
             try {
                 engine.sleep(due - now());
             } catch (InterruptedException interrupt) {
                 throw suspend(0, interrupt);
             }
             checkOutcome(null);
-            StoredRun current = stored(() -> Optional.ofNullable(engine.store.find(run.name(), run.key())))
-                    .filter(each -> each.id().equals(run.id()) && each.epoch() == run.epoch())
-                    .orElseThrow(() -> suspend(0, new FencedException(run)));
-            cancelled = current.cancelled();
+        }
+    }
+
+    /** Notices a cancellation, and halts if the run has another owner. */
+    private void refresh() {
+        cancelled = stored(() -> Optional.ofNullable(engine.store.find(run.name(), run.key())))
+                .filter(each -> each.id().equals(run.id()) && each.epoch() == run.epoch())
+                .orElseThrow(() -> suspend(0, new FencedException(run)))
+                .cancelled();
+    }
+
+    private void checkLive() {
+        if (onlyReplays) {
+            throw suspend(0, null);
         }
     }
 
@@ -371,29 +420,19 @@ final class Execution {
 
     /** Halts if an atomic step was rolled back because an object was busy. That is no outcome: the run waits. */
     void checkContention(Exception failure) {
-        if (failure instanceof LockTimeoutException) {
+        if (CommitFailures.isContention(failure)) {
             throw suspend(STORE_RETRY_MILLIS, null);
         }
     }
 
     /** Halts unless a failed commit has certainly left no record. The next execution reads what became of it. */
     void checkRolledBack(Exception failure, boolean keptInMemory) {
-        boolean unknown = keptInMemory
-                || Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                        .limit(20)
-                        .anyMatch(each -> each instanceof OutcomeUnknownException
-                                || each instanceof FencedException
-                                || each instanceof dev.reknit.runtime.store.StoreException
-                                        && !hasConstraintCause(each));
-        if (unknown || stored(() -> engine.store.history(run)).size() > index) {
+        if (keptInMemory
+                || CommitFailures.isOfStore(failure)
+                || stored(() -> engine.store.history(run)).size() > index) {
             engine.report(failure);
             throw suspend(STORE_RETRY_MILLIS, failure);
         }
-    }
-
-    private static boolean hasConstraintCause(Throwable failure) {
-        return failure.getCause() instanceof java.sql.SQLException sql
-                && String.valueOf(sql.getSQLState()).startsWith("23");
     }
 
     StoredRecord record(int at, Kind kind, String name, int attempt, @Nullable Throwable failure, byte[] payload) {
@@ -415,17 +454,21 @@ final class Execution {
     /** Writes a record, which in an atomic call is not yet durable. */
     StoredRecord write(StoredRecord record) {
         announce(record.index(), false);
+        unwritten = AtomicUnit.current() == null ? record : null;
         cancelled = stored(() -> engine.store.record(run, record, undoing ? RunState.UNDOING : RunState.RUNNING));
+        unwritten = null;
         return record;
     }
 
     StoredRecord written(StoredRecord record) {
         index++;
+        engine.clearSuspect(run);
         announce(record.index(), true);
         return record;
     }
 
     private void announce(int record, boolean durable) {
+        checkLive();
         try {
             Hooks.LISTENERS.forEach(each -> each.onRecord(run.name(), run.key(), record, durable));
         } catch (Error crash) {
@@ -440,6 +483,9 @@ final class Execution {
         } catch (RefusedCallException refused) {
             throw block(String.valueOf(refused.getMessage()), refused);
         } catch (RuntimeException failure) {
+            if (AtomicUnit.current() != null && CommitFailures.isAborted(failure)) {
+                throw failure;
+            }
             engine.report(failure);
             throw suspend(STORE_RETRY_MILLIS, failure);
         } finally {
@@ -482,7 +528,7 @@ final class Execution {
     }
 
     private Halt halt(RunState state, long due, String reason, @Nullable Throwable cause) {
-        Halt stop = new Halt(state, due, reason, cause);
+        Halt stop = new Halt(state, due, reason, cause, unwritten);
         halt = stop;
         return stop;
     }

@@ -1,11 +1,13 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.Saveable;
+import dev.reknit.runtime.encoding.StateCodec;
+import dev.reknit.runtime.encoding.StateTypes;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Deque;
@@ -15,6 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * such as services, do not count.
  *
  * @param classes a hash of the names of the application's classes among them
- * @param fields a hash of the names of their fields
+ * @param fields a hash of the names of their fields, or of the versions of their codecs
  */
 record Fingerprint(long value, int classes, int fields) {
     static final int BYTES = 16;
@@ -32,18 +37,15 @@ record Fingerprint(long value, int classes, int fields) {
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-            return Failures.fields(type);
+            return Failures.fields(type).stream()
+                    .filter(each -> !each.isAnnotationPresent(Ephemeral.class))
+                    .toList();
         }
     };
 
     static Fingerprint of(@Nullable Object[] arguments) {
-        Walk walk = new Walk(null);
+        Walk walk = new Walk();
         return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());
-    }
-
-    /** Hashes decoded arguments within one process. Values that only a codec knows count by their encoding. */
-    static long ofDecoded(@Nullable Object[] arguments, Values values) {
-        return new Walk(values).hash(arguments, 0);
     }
 
     /** Compares with the fingerprint at the start of a payload, unless the classes have changed their fields. */
@@ -77,12 +79,6 @@ record Fingerprint(long value, int classes, int fields) {
         /** By depth, so that the hash of a cycle does not depend on where it was entered first. */
         private final Map<Object, long[]> known = new IdentityHashMap<>();
 
-        private final @Nullable Values values;
-
-        Walk(@Nullable Values values) {
-            this.values = values;
-        }
-
         long hash(@Nullable Object value, int depth) {
             if (value == null || depth == MAX_DEPTH) {
                 return 0;
@@ -90,6 +86,8 @@ record Fingerprint(long value, int classes, int fields) {
                 return text(constant.name());
             } else if (value instanceof java.util.Date date) {
                 return date.getTime();
+            } else if (value instanceof Pattern pattern) {
+                return mix(text(pattern.pattern()), pattern.flags());
             } else if (isText(value)) {
                 return text(value.toString());
             }
@@ -106,6 +104,7 @@ record Fingerprint(long value, int classes, int fields) {
                     || (name.startsWith("java.")
                             && (value instanceof Comparable<?>
                                     || value instanceof Number
+                                    || value instanceof AtomicBoolean
                                     || value instanceof Locale
                                     || value instanceof java.util.Currency
                                     || value instanceof java.util.BitSet
@@ -117,6 +116,8 @@ record Fingerprint(long value, int classes, int fields) {
             Class<?> type = value.getClass();
             if (value instanceof Optional<?> optional) {
                 return hash(optional.orElse(null), depth);
+            } else if (value instanceof AtomicReference<?> reference) {
+                return hash(reference.get(), depth);
             } else if (value instanceof Map.Entry<?, ?> entry && type.getName().startsWith("java.")) {
                 return mix(hash(entry.getKey(), depth), hash(entry.getValue(), depth));
             } else if (value instanceof Map<?, ?> map) {
@@ -133,9 +134,18 @@ record Fingerprint(long value, int classes, int fields) {
                         .mapToLong(i -> hash(Array.get(value, i), depth))
                         .reduce(1, Fingerprint::mix);
             }
+            StateCodec<?> codec = StateTypes.codecOf(type);
+            if (codec != null) {
+                classes.put(codec.name(), codec.version());
+                return hash(parts(codec, value), depth);
+            }
             return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class))
                     ? ofFields(value, depth)
-                    : values == null ? 0 : text(new String(values.encode(value), StandardCharsets.ISO_8859_1));
+                    : 0;
+        }
+
+        private static <T> List<@Nullable Object> parts(StateCodec<T> codec, Object value) {
+            return codec.parts(codec.type().cast(value));
         }
 
         private long ofFields(Object value, int depth) {

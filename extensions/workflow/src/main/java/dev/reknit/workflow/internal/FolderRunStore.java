@@ -1,10 +1,14 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
-import dev.reknit.runtime.time.Clock;
 import dev.reknit.workflow.RunState;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +44,8 @@ public final class FolderRunStore implements RunStore {
             .thenComparingLong(StoredRun::epoch);
 
     private final UUID session = UUID.randomUUID();
-    private final Clock clock = Environment.current().clock();
+    private final Environment environment = Environment.current();
+    private final StagedStarts starts = new StagedStarts(this::insert);
     private final List<RunShard> shards = new ArrayList<>();
 
     /** Unowned runs by workflow, and the ended ones. */
@@ -56,13 +62,13 @@ public final class FolderRunStore implements RunStore {
             }
             forEach(this::enqueue);
             paused = shards.get(0).isPaused();
-            guard = new RestoreGuard(Stores.of(Environment.current()).named(store));
+            guard = new RestoreGuard(Stores.of(environment).named(store));
             if (!guard.isApproved()) {
                 if (counts().isEmpty()) {
                     guard.approve();
                 } else {
                     paused = true;
-                    Environment.current().publish(WorkflowCode.WORKFLOW_STORE_RESTORED.with(store));
+                    environment.publish(WorkflowCode.WORKFLOW_STORE_RESTORED.with(store));
                 }
             }
         } catch (RuntimeException failure) {
@@ -83,12 +89,26 @@ public final class FolderRunStore implements RunStore {
         return shards.get(Math.floorMod(key.hashCode(), SHARDS));
     }
 
-    private static <T> T change(RunShard shard, Function<RunShard, T> work) {
+    private <T> T change(RunShard shard, Function<RunShard, T> work) {
+        starts.insertUpTo(shard.number);
         return shard.change(() -> work.apply(shard));
     }
 
-    private static <T> T read(RunShard shard, Function<RunShard, T> work) {
-        return shard.read(() -> work.apply(shard));
+    /** In a transaction, another thread reads, because this one would keep the shard locked until the commit. */
+    private <T> T read(RunShard shard, Function<RunShard, T> work) {
+        if (AtomicUnit.current() == null || InstanceLock.of(shard).isHeldByCurrentThread()) {
+            return shard.read(() -> work.apply(shard));
+        }
+        try {
+            return IoThread.await(IoThread.begin(() -> {
+                Environment.Binding binding = environment == Environment.system() ? () -> {} : environment.bind();
+                try (binding) {
+                    return read(shard, work);
+                }
+            }));
+        } catch (IOException failure) {
+            throw StoreException.on("Cannot read the runs", failure);
+        }
     }
 
     private void forEach(Consumer<StoredRun> action) {
@@ -112,9 +132,9 @@ public final class FolderRunStore implements RunStore {
         }
     }
 
-    private Stream<StoredRun> due(String queue, int limit) {
+    private Stream<StoredRun> due(String queue) {
         long now = now();
-        return queue(queue).stream().takeWhile(each -> each.due() <= now).limit(limit);
+        return queue(queue).stream().takeWhile(each -> each.due() <= now);
     }
 
     private StoredRun put(RunShard shard, StoredRun run, boolean owned) {
@@ -156,19 +176,23 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public long now() {
-        return clock.instant().toEpochMilli();
+        return environment.clock().instant().toEpochMilli();
     }
 
     @Override
     public StoredRun begin(StoredRun run, StoredRecord start) {
-        return change(shard(run.key()), shard -> {
-            StoredRun existing = shard.get(id(run));
-            if (existing != null) {
-                return existing;
-            }
-            shard.append(run.id(), RunShard.Entry.of(start));
-            return put(shard, run, run.state() == RunState.RUNNING);
-        });
+        RunShard shard = shard(run.key());
+        String id = id(run);
+        Supplier<@Nullable StoredRun> existing =
+                Engines.inOwnTransaction() ? () -> find(run.name(), run.key()) : () -> shard.read(() -> shard.get(id));
+        return starts.start(id, shard.number, new StartSlot.Start(run, RunShard.Entry.of(start)), existing);
+    }
+
+    private void insert(StartSlot.Start start) {
+        StoredRun run = start.run();
+        RunShard shard = shard(run.key());
+        shard.append(run.id(), start.entry());
+        put(shard, run, run.state() == RunState.RUNNING);
     }
 
     @Override
@@ -196,29 +220,46 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
-    public List<StoredRun> claim(Set<String> workflows, int limit) {
+    public List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect) {
         List<StoredRun> claimed = new ArrayList<>();
-        while (!paused && claimed.size() < limit) {
-            StoredRun next = workflows.stream()
-                    .flatMap(each -> due(each, 1).toList().stream())
-                    .min(BY_DUE)
-                    .orElse(null);
-            if (next == null) {
+        while (!paused && claimed.isEmpty()) {
+            List<StoredRun> next = candidates(workflows, limit, oneSuspect);
+            if (next.isEmpty()) {
                 break;
             }
-            queue(next.workflow()).remove(next);
+            next.forEach(each -> queue(each.workflow()).remove(each));
             try {
-                change(shard(next.key()), shard -> take(shard, current(shard, next)))
-                        .ifPresent(claimed::add);
+                claimed.addAll(takeAll(next));
             } catch (RuntimeException failure) {
-                enqueue(next);
-                if (claimed.isEmpty()) {
-                    throw failure;
-                }
-                break;
+                next.forEach(this::enqueue);
+                throw failure;
             }
         }
         return claimed;
+    }
+
+    /** Returns the queue entries that have been due the longest, in the order of their shards. */
+    private List<StoredRun> candidates(Set<String> workflows, int limit, boolean oneSuspect) {
+        List<StoredRun> oldest = workflows.stream()
+                .flatMap(each ->
+                        due(each).filter(run -> oneSuspect || !run.isSuspect()).limit(limit))
+                .sorted(BY_DUE)
+                .limit(limit)
+                .toList();
+        return Stream.concat(
+                        oldest.stream().filter(each -> !each.isSuspect()),
+                        oldest.stream().filter(StoredRun::isSuspect).limit(1))
+                .sorted(Comparator.comparingInt(each -> shard(each.key()).number))
+                .toList();
+    }
+
+    /** Claims in one commit. */
+    private List<StoredRun> takeAll(List<StoredRun> candidates) {
+        return change(
+                shard(candidates.get(0).key()),
+                first -> candidates.stream()
+                        .flatMap(each -> change(shard(each.key()), shard -> take(shard, current(shard, each))).stream())
+                        .toList());
     }
 
     @Override
@@ -244,12 +285,20 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRun find(String name, String key) {
+        StartSlot.Start staged = starts.find(id(name, key));
+        if (staged != null) {
+            return staged.run();
+        }
         return read(shard(key), shard -> Optional.ofNullable(shard.get(id(name, key))))
                 .orElse(null);
     }
 
     @Override
     public List<StoredRecord> history(StoredRun run) {
+        StartSlot.Start staged = starts.find(id(run));
+        if (staged != null && staged.run().id().equals(run.id())) {
+            return List.of(staged.entry().toRecord());
+        }
         List<StoredRecord> history = new ArrayList<>();
         read(shard(run.key()), shard -> history.addAll(shard.history(run)));
         return history;
@@ -346,7 +395,8 @@ public final class FolderRunStore implements RunStore {
     @Override
     public int purge(int limit) {
         int purged = 0;
-        for (var batch : due(ENDED, limit)
+        for (var batch : due(ENDED)
+                .limit(limit)
                 .collect(Collectors.groupingBy(each -> shard(each.key())))
                 .entrySet()) {
             purged += change(

@@ -10,12 +10,14 @@ final class Halt extends Error {
     final RunState state;
     final long due;
     final String reason;
+    final transient @Nullable StoredRecord unwritten;
 
     /** Creates one with the next state of the run. The cause, if any, is for the caller. */
-    Halt(RunState state, long due, String reason, @Nullable Throwable cause) {
+    Halt(RunState state, long due, String reason, @Nullable Throwable cause, @Nullable StoredRecord unwritten) {
         super("the run stops here; do not catch this error", cause, false, false);
         this.state = state;
         this.due = due;
         this.reason = reason;
+        this.unwritten = unwritten;
     }
 }

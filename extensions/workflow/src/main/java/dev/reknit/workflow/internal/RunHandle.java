@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Waits for a run, and reads its outcome. Thread-safe. */
 final class RunHandle implements WorkflowRun {
+    final RunStore store;
     private final Served served;
-    private final RunStore store;
     private final StoredRun run;
     private final Execution.@Nullable Outcome known;
 
@@ -52,7 +52,7 @@ final class RunHandle implements WorkflowRun {
         return current.isActive() ? "" : current.reason();
     }
 
-    private StoredRun current() {
+    StoredRun current() {
         StoredRun current = store.find(name(), key());
         if (current == null || !current.id().equals(run.id())) {
             throw missing();
@@ -80,7 +80,10 @@ final class RunHandle implements WorkflowRun {
 
     @Override
     public @Nullable Object await(Duration timeout) {
-        return await(TimeUnit.NANOSECONDS.convert(timeout), false);
+        Workers.Wait wait = Workers.beginWait();
+        try (wait) {
+            return await(TimeUnit.NANOSECONDS.convert(timeout), false);
+        }
     }
 
     /** Waits for the outcome. A plain caller also executes the run whenever it can claim it. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 @Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)
 final class RunShard implements StoreChoice {
     @Key
-    private final int number;
+    final int number;
 
     private final transient String store;
     private final Map<String, StoredRun> runs = new HashMap<>();

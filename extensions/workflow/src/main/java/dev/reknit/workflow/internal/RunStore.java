@@ -38,8 +38,9 @@ public interface RunStore extends AutoCloseable {
      * WAITING into RUNNING.
      *
      * @param workflows values of {@link StoredRun#workflow}
+     * @param oneSuspect whether one of the runs may be {@linkplain StoredRun#isSuspect suspect}; otherwise none is
      */
-    List<StoredRun> claim(Set<String> workflows, int limit);
+    List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect);
 
     /** Takes one run under the same conditions; null if they do not hold. */
     @Nullable

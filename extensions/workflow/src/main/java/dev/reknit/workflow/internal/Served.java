@@ -61,8 +61,7 @@ final class Served {
             }
             List<StoredRecord> history = engine.store.history(run);
             if (!history.isEmpty()) { // Otherwise it was purged just now.
-                if (Fingerprint.ofDecoded(arguments(history.get(0).payload()), operation.values)
-                        != Fingerprint.ofDecoded(copy, operation.values)) {
+                if (!Fingerprint.of(arguments(history.get(0).payload())).equals(Fingerprint.of(copy))) {
                     throw new RefusedCallException("The run " + key + " of " + run.name()
                             + " exists with other arguments. Repeat the same call, or use a new key");
                 }
@@ -79,7 +78,8 @@ final class Served {
             return engine.store.begin(run, start);
         } catch (RuntimeException unknown) {
             if (run.state() == RunState.RUNNING) {
-                engine.releaseLater(run, new Halt(RunState.RUNNING, run.due(), "", null)); // It may have committed.
+                engine.releaseLater(
+                        run, new Halt(RunState.RUNNING, run.due(), "", null, null)); // It may have committed.
             }
             throw unknown;
         }

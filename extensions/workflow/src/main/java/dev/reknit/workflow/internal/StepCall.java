@@ -3,6 +3,7 @@ package dev.reknit.workflow.internal;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
@@ -143,8 +144,12 @@ final class StepCall implements DurableAttempts {
             }
             staged = null;
             Object result = unit.run(() -> {
+                AtomicUnit transaction = Objects.requireNonNull(AtomicUnit.current());
+                transaction.delegateLimit();
                 Object value = hooked(body);
-                staged = execution.write(resultRecord(value));
+                if (!transaction.isRolledBack()) {
+                    staged = execution.write(resultRecord(value));
+                }
                 return value;
             });
             if (unit.isCommitted()) {
@@ -200,7 +205,10 @@ final class StepCall implements DurableAttempts {
         try {
             execution.checkHalt();
             if (outcome == null && failure == null) {
-                outcome = execution.append(resultRecord(value));
+                outcome = execution.append(
+                        operation.atomic && undo != null
+                                ? record(Kind.ROLLBACK, null, operation.values.encode(value))
+                                : resultRecord(value));
             } else if (outcome == null && failure != null) {
                 execution.checkOutcome(failure);
                 if (position < 0) {
@@ -250,8 +258,10 @@ final class StepCall implements DurableAttempts {
             execution.checkCancel();
             throw execution.block("the result of " + operation.stepName() + " cannot be saved: " + value, null);
         }
-        if (record.kind() == Kind.RESULT) {
-            registerUndo(operation.undo == null ? null : decode(record));
+        if (record.kind() == Kind.RESULT && undo != null) {
+            registerUndo(decode(record));
+        }
+        if (record.kind() != Kind.FAILURE) {
             execution.enterBody(record.time());
             return value;
         }

@@ -20,6 +20,8 @@ public record StoredRecord(
         START,
         /** A step has returned. */
         RESULT,
+        /** An atomic step with an undo method has rolled back its transaction, and returned. */
+        ROLLBACK,
         /** A step has thrown. */
         FAILURE,
         /** An attempt has failed, and another is due. */

@@ -28,7 +28,15 @@ public record StoredRun(
         int claims,
         boolean cancelled,
         String reason) {
-    /** Returns the name and version, as {@link RunStore#claim(java.util.Set, int)} takes them. */
+    /** The number of claims without progress from which a run is suspect. */
+    public static final int SUSPECT_CLAIMS = 3;
+
+    /** Returns whether so many of its owners have died without progress that it may be the cause. */
+    public boolean isSuspect() {
+        return claims >= SUSPECT_CLAIMS;
+    }
+
+    /** Returns the name and version, as {@link RunStore#claim(java.util.Set, int, boolean)} takes them. */
     public String workflow() {
         return name + "#" + version;
     }

@@ -1,0 +1,119 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.WorkflowRun;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes the history of a run as lines of text, and replays it. The first line has the format, the workflow and its
+ * version; each further line has one record.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class SavedHistories {
+    private static final String FORMAT = "reknit-history-1";
+
+    private SavedHistories() {}
+
+    /** Returns the lines for a run. They omit its end, so that a replay treats it as unfinished. */
+    public static List<String> save(WorkflowRun handle) {
+        if (!(handle instanceof RunHandle own)) {
+            throw new IllegalArgumentException("Pass a run from Workflows.start or Workflows.find, not a "
+                    + handle.getClass().getName());
+        }
+        StoredRun run = own.current();
+        return Stream.concat(
+                        Stream.of(line(FORMAT, run.name(), run.version())),
+                        own.store.history(run).stream()
+                                .filter(each -> each.kind() != StoredRecord.Kind.END)
+                                .map(SavedHistories::format))
+                .toList();
+    }
+
+    private static String format(StoredRecord record) {
+        return line(
+                record.index(),
+                record.position(),
+                record.kind(),
+                record.name(),
+                record.time(),
+                record.attempt(),
+                record.error(),
+                Base64.getUrlEncoder().withoutPadding().encodeToString(record.payload()));
+    }
+
+    private static StoredRecord parse(List<String> words) {
+        return new StoredRecord(
+                Integer.parseInt(words.get(0)),
+                Integer.parseInt(words.get(1)),
+                StoredRecord.Kind.valueOf(words.get(2)),
+                words.get(3),
+                Long.parseLong(words.get(4)),
+                Integer.parseInt(words.get(5)),
+                words.get(6),
+                Base64.getUrlDecoder().decode(words.get(7)));
+    }
+
+    private static String line(Object... words) {
+        return Stream.of(words)
+                .map(each -> URLEncoder.encode(each.toString(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining(","));
+    }
+
+    private static List<String> words(String line) {
+        return Stream.of(line.split(",", -1))
+                .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    /**
+     * Replays saved lines on the served code.
+     *
+     * @param place for messages
+     * @throws AssertionError if the run could not resume
+     */
+    public static void replay(List<String> lines, String place) {
+        StoredRun run;
+        List<StoredRecord> history;
+        try {
+            List<String> header = words(lines.get(0));
+            if (!header.get(0).equals(FORMAT)) {
+                throw new IllegalArgumentException("it does not begin with " + FORMAT);
+            }
+            run = new StoredRun(
+                    header.get(1),
+                    place,
+                    UUID.randomUUID(),
+                    Integer.parseInt(header.get(2)),
+                    RunState.RUNNING,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    false,
+                    "");
+            history = lines.stream().skip(1).map(each -> parse(words(each))).toList();
+        } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
+            throw new IllegalArgumentException(
+                    place + " is not a saved history. Write it with WorkflowHistories.save", malformed);
+        }
+        Served served = Engines.served()
+                .filter(each -> each.operation.versionedName().equals(run.workflow()))
+                .findAny()
+                .orElseThrow(() ->
+                        new AssertionError("The run in " + place + " would not resume, because version " + run.version()
+                                + " of " + run.name() + " is not served. Keep its method, and call Workflows.serve"));
+        Halt stop = new Execution(served, run, false).verify(history);
+        if (stop.state == RunState.BLOCKED) {
+            throw new AssertionError("The run in " + place + " would be blocked: " + stop.reason, stop.getCause());
+        }
+    }
+}

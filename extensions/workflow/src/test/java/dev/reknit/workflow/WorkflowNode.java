@@ -1,0 +1,128 @@
+package dev.reknit.workflow;
+
+import dev.reknit.Atomic;
+import dev.reknit.Key;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
+import dev.reknit.runtime.durable.Checkpoints;
+import dev.reknit.workflow.internal.Engines;
+import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.Registration;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A process that executes the commands on its input. It prints each effect and outcome, and its runs can stop at
+ * chosen points until the process is killed.
+ */
+public final class WorkflowNode {
+    /** Marks the lines that are meant for the test. */
+    static final String MARK = "> ";
+
+    private final Set<String> stops = ConcurrentHashMap.newKeySet();
+
+    private WorkflowNode() {}
+
+    /** Serves the default store until the input ends. */
+    public static void main(String[] args) {
+        WorkflowNode node = new WorkflowNode();
+        Registration registration = Engines.register(node);
+        Hooks.LISTENERS.add((name, key, index, durable) -> node.reach(key, (durable ? "after" : "before") + index));
+        print("ready");
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                .lines()
+                .forEach(line -> {
+                    List<String> words = List.of(line.split(" "));
+                    switch (words.get(0)) {
+                        case "resume" -> registration.resume();
+                        case "stop" -> node.stops.add(words.get(1) + " " + words.get(2));
+                        default -> new Thread(() -> print("outcome", words.get(1), node.outcome(words))).start();
+                    }
+                });
+        System.exit(0);
+    }
+
+    private Object outcome(List<String> words) {
+        String key = words.get(1);
+        try {
+            return switch (words.get(0)) {
+                case "call" -> order(key, Long.parseLong(words.get(2)));
+                case "start" ->
+                    Script.atomically(() -> {
+                        Checkpoints.get(Account.class, "started " + key).deposit(1);
+                        Workflows.start(() -> order(key, 1));
+                        reach(key, "uncommitted");
+                        return "started";
+                    });
+                case "starts" ->
+                    Checkpoints.get(Account.class, "started " + key).cents();
+                case "await" ->
+                    Workflows.find("order", key)
+                            .map(run -> run.await(StoreFixture.PATIENCE))
+                            .orElse("none");
+                case "balance" -> Checkpoints.get(Account.class, key).cents();
+                default -> throw new IllegalArgumentException(words.toString());
+            };
+        } catch (RuntimeException failure) {
+            return String.valueOf(failure.getMessage());
+        }
+    }
+
+    /** An order above 100 cents fails at its last step, and is compensated. */
+    @Workflow(name = "order")
+    String order(@Key String key, long cents) {
+        reach(key, "body");
+        reserve(key, cents);
+        reach(key, "reserved");
+        String receipt = charge(key);
+        ship(cents);
+        return receipt;
+    }
+
+    @Step(undo = "release")
+    @Atomic
+    static void reserve(String key, long cents) {
+        Checkpoints.get(Account.class, key).deposit(cents);
+    }
+
+    /** Keeps a fee of one cent, so that the balance shows how often each of the two has acted. */
+    @Atomic
+    static void release(String key, long cents) {
+        Checkpoints.get(Account.class, key).withdraw(cents - 1);
+    }
+
+    @Step(undo = "refund")
+    String charge(String key) {
+        print("charge", key, Workflows.stepKey());
+        return Workflows.stepKey();
+    }
+
+    void refund(String key) {
+        print("refund", key, Workflows.stepKey());
+    }
+
+    @Step
+    void ship(long cents) {
+        if (cents > 100) {
+            throw new IllegalStateException("sold out");
+        }
+    }
+
+    private void reach(String key, String point) {
+        if (stops.contains(key + " " + point)) {
+            print("stopped", key, point);
+            new Semaphore(0).acquireUninterruptibly();
+        }
+    }
+
+    private static void print(Object... words) {
+        System.out.println(Stream.of(words).map(String::valueOf).collect(Collectors.joining(" ", MARK, "")));
+    }
+}
