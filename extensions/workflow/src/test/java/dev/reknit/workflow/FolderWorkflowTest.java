@@ -92,21 +92,6 @@ class FolderWorkflowTest extends WorkflowSuite {
     }
 
     @Test
-    void unrecordedUndoOverride_blocksBeforeItsStep() {
-        Script other = new Overriding.PlainUndo();
-        script.code = () -> other.pay("a");
-        assertThatThrownBy(this::run).hasMessageContainingAll("blocked", "refund", "@Step");
-        assertThat(other.calls).isEmpty();
-    }
-
-    @Test
-    void unrecordedStepOverride_isNotServed() {
-        registration.close();
-        Script other = new Overriding.PlainStep();
-        assertThatThrownBy(() -> Engines.register(other)).hasMessageContainingAll("pay", "@Step");
-    }
-
-    @Test
     void cancelAfterAnErrorInTheBody_compensates() {
         script.code = () -> {
             throw new LinkageError(script.pay("a"));

@@ -15,12 +15,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -96,7 +94,7 @@ public final class Engines {
     }
 
     private static Stream<Method> workflows(Class<?> type) {
-        Set<List<Object>> seen = new HashSet<>();
+
         Stream<Method> declared = Stream.<Class<?>>iterate(
                         type, each -> each != null && each != Object.class, Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredMethods()));
@@ -105,7 +103,7 @@ public final class Engines {
                         && !Modifier.isAbstract(each.getModifiers())
                         && !each.getName().startsWith("reknit$"))
                 .filter(each -> Declared.of(each).annotation(Workflow.class) != null)
-                .filter(each -> seen.add(List.of(each.getName(), List.of(each.getParameterTypes()))));
+                .filter(each -> Overrides.target(each, type).equals(each));
     }
 
     private Engine engine(String name, @Nullable ClassLoader loader) {

@@ -18,16 +18,12 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A workflow or step method, with the values of its annotations. Thread-safe. */
@@ -66,7 +62,7 @@ final class Operation {
                 .filter(i -> method.getParameters()[i].isAnnotationPresent(Key.class))
                 .findFirst()
                 .orElse(-1);
-        undo = step == null || step.undo().isEmpty() ? null : findUndo(method, step.undo());
+        undo = step == null || step.undo().isEmpty() ? null : Overrides.findUndo(method, step.undo());
         if (atomic && undo != null && declared.annotation(Fallback.class) != null) {
             throw new RefusedCallException(method + " would be undone after a rollback that its @Fallback hides."
                     + " Catch the exception in the workflow instead");
@@ -98,20 +94,6 @@ final class Operation {
         } catch (IllegalAccessException closed) {
             throw new IllegalStateException(method + " is not accessible: " + OpenPackages.cure(owner), closed);
         }
-    }
-
-    private static Method findUndo(Method step, String name) {
-        List<Class<?>> plain = List.of(step.getParameterTypes());
-        List<Class<?>> withResult = new ArrayList<>(plain);
-        withResult.add(Optional.class);
-        return Stream.of(step.getDeclaringClass().getDeclaredMethods())
-                .filter(each -> each.getName().equals(name)
-                        && !each.isBridge()
-                        && List.of(plain, withResult).contains(List.of(each.getParameterTypes())))
-                .filter(each -> Declared.of(each).annotation(Step.class) != null)
-                .max(Comparator.comparingInt(Method::getParameterCount))
-                .orElseThrow(() -> new RefusedCallException(step + " has no undo method " + name
-                        + ". Declare it in the same class, with the same parameters and @Step"));
     }
 
     /** Calls exactly this method, not an override, through its policies. */
