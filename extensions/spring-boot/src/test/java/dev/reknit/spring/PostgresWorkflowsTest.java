@@ -42,6 +42,15 @@ class PostgresWorkflowsTest extends WorkflowsTest {
                 "booking_parent_fkey");
     }
 
+    @Test
+    void deferredTriggerFails_noSuccessIsRecorded() {
+        commitIsRejected("""
+            create function reject() returns trigger language plpgsql as $$ begin raise 'overdrawn'; end $$;
+            create constraint trigger balance after insert on booking initially deferred
+                for each row execute function reject()
+            """, "overdrawn");
+    }
+
     private void commitIsRejected(String constraint, String error) {
         application(true).run(context -> {
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
@@ -56,6 +65,16 @@ class PostgresWorkflowsTest extends WorkflowsTest {
                         .isEqualTo(way.contains("atomic") ? List.of("FAILURE") : List.of("FAILURE", "compensated"));
                 assertThat(Rows.take(jdbc)).isZero();
             }
+        });
+    }
+
+    @Test
+    void atomicStepCatchesAnErrorThatAbortsItsTransaction_fails() {
+        application(true).run(context -> {
+            assertThatThrownBy(() -> context.getBean(Teller.class).pay("atomic", Ending.CAUGHT_ERROR))
+                    .hasStackTraceContaining("aborted");
+            assertThat(steps("atomic")).containsExactly("FAILURE");
+            assertThat(Rows.take(context.getBean(JdbcTemplate.class))).isZero();
         });
     }
 

@@ -183,6 +183,22 @@ class WorkflowsTest {
     }
 
     @Test
+    void rollbackOnly_returnsTheResult_andIsNotCompensatedIfAtomic() {
+        application(true).run(context -> {
+            for (String way : WAYS) {
+                assertThatThrownBy(() -> WorkflowCrashes.atEachRecord(() -> {
+                            context.getBean(Teller.class).pay(way, Ending.ROLLBACK_ONLY);
+                            return null;
+                        }))
+                        .as(way)
+                        .hasMessage("returned");
+                assertThat(steps(way).contains("compensated")).as(way).isEqualTo(!way.contains("atomic"));
+                assertThat(Rows.take(context.getBean(JdbcTemplate.class))).isZero();
+            }
+        });
+    }
+
+    @Test
     void commitFails_noSuccessIsRecorded() {
         for (boolean atomic : List.of(false, true)) {
             application(atomic).run(context -> {
