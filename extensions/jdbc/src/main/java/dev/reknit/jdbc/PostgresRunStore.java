@@ -138,6 +138,11 @@ final class PostgresRunStore implements RunStore {
     }
 
     @Override
+    public void checkJoinable() {
+        transactions.checkJoinable();
+    }
+
+    @Override
     public boolean record(StoredRun run, StoredRecord record, RunState state) {
         Object[] parameters = steps.parameters(run, record, state.name(), run.id(), run.epoch());
         List<Boolean> cancelled = AtomicUnit.current() != null
@@ -256,8 +261,17 @@ final class PostgresRunStore implements RunStore {
     }
 
     @Override
+    public @Nullable StoredRecord start(StoredRun run) {
+        Sql.Work<List<StoredRecord>> read = connection -> steps.history(connection, run, 1);
+        return first(
+                transactions.isActive()
+                        ? transactions.join(false, read)
+                        : call("read a history", (connection, again) -> read.run(connection)));
+    }
+
+    @Override
     public List<StoredRecord> history(StoredRun run) {
-        return call("read a history", (connection, again) -> steps.history(connection, run));
+        return call("read a history", (connection, again) -> steps.history(connection, run, Integer.MAX_VALUE));
     }
 
     @Override
@@ -370,8 +384,8 @@ final class PostgresRunStore implements RunStore {
         return new StoreException("Cannot " + action + " in " + database + ": " + cause.getMessage() + ".", cause);
     }
 
-    private static @Nullable StoredRun first(List<StoredRun> runs) {
-        return runs.isEmpty() ? null : runs.get(0);
+    private static <T> @Nullable T first(List<T> rows) {
+        return rows.isEmpty() ? null : rows.get(0);
     }
 
     private static StoredRun run(ResultSet row) throws SQLException {

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,21 @@ final class RunTransactions {
                 return write(unit, source, isStep, work);
             }
         } catch (SQLException e) {
-            throw new StoreException("Cannot write a run in " + database + ": " + SqlAdvice.on(e) + ".", e);
+            throw failed(e);
         }
+    }
+
+    /** Throws unless a data source of the application reaches the store. For use in an atomic call. */
+    void checkJoinable() {
+        try {
+            source(Objects.requireNonNull(AtomicUnit.current()));
+        } catch (SQLException e) {
+            throw failed(e);
+        }
+    }
+
+    private StoreException failed(SQLException cause) {
+        return new StoreException("Cannot write a run in " + database + ": " + SqlAdvice.on(cause) + ".", cause);
     }
 
     private <T> T withoutUnit(Sql.Work<T> work) throws SQLException {

@@ -52,11 +52,11 @@ record StepRows(@Nullable KeyProvider keys) {
         return all.toArray();
     }
 
-    List<StoredRecord> history(Connection connection, StoredRun run) throws SQLException {
+    List<StoredRecord> history(Connection connection, StoredRun run, int limit) throws SQLException {
         return Sql.list(
                 connection,
                 "select number, position, kind, name, written, attempt, error, key_id, payload from reknit_step"
-                        + " where run = ? order by number",
+                        + " where run = ? and number < ? order by number",
                 row -> new StoredRecord(
                         row.getInt(1),
                         row.getInt(2),
@@ -66,7 +66,8 @@ record StepRows(@Nullable KeyProvider keys) {
                         row.getInt(6),
                         row.getString(7),
                         decrypt(run, row.getInt(1), row.getString(8), row.getBytes(9))),
-                run.id());
+                run.id(),
+                limit);
     }
 
     private byte[] decrypt(StoredRun run, int index, String keyId, byte[] stored) {

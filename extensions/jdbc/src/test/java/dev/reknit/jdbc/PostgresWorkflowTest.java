@@ -11,16 +11,20 @@ import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.PostgresServer;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.SchedulingSuite;
 import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.FencedException;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRun;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -73,6 +77,16 @@ class PostgresWorkflowTest {
         return OrderNode.share(new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null), database, "1h");
     }
 
+    private static Environment sharing(String url) {
+        DataSource database = new DriverManagerDataSource(url);
+        Environment environment = sharing(database);
+        environment.configuration().set("reknit.store.default.url", url);
+        try (Environment.Binding here = environment.bind()) {
+            AtomicDataSource.of(database);
+        }
+        return environment;
+    }
+
     @Test
     void ownerFrozenInAStep_isReplacedAndCommitsNoRow() {
         CompletableFuture<Boolean> frozen = new CompletableFuture<>();
@@ -92,19 +106,6 @@ class PostgresWorkflowTest {
                 thawed.complete(true);
             }
             assertThat(call.join()).isEqualTo(5);
-        }
-        assertThat(count("effect")).isEqualTo(3);
-    }
-
-    @Test
-    void oneKeyOnTwoNodes_isOneRun() {
-        try (OrderNode first = new OrderNode(url, 4);
-                OrderNode second = new OrderNode(url, 4)) {
-            assertThat(IntStream.range(0, 16)
-                            .mapToObj(i -> (i % 2 == 0 ? first : second).place("a", 5))
-                            .toList())
-                    .allMatch(each -> each.join() == 5);
-            assertThatThrownBy(second.place("a", 6)::join).hasMessageContaining("arguments");
         }
         assertThat(count("effect")).isEqualTo(3);
     }
@@ -137,6 +138,7 @@ class PostgresWorkflowTest {
             connection.setAutoCommit(false);
             node.start("rolled back");
             connection.rollback();
+            node.start("committed");
             node.start("committed");
             assertThat(count("reknit_run")).isZero();
             connection.commit();
@@ -214,12 +216,35 @@ class PostgresWorkflowTest {
     class Suite extends dev.reknit.workflow.WorkflowSuite {
         @Override
         protected Environment environment() {
-            Environment environment = sharing(direct);
+            return sharing(url);
+        }
+    }
+
+    @Nested
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    class Unshared extends dev.reknit.workflow.WorkflowSuite {
+        @Override
+        protected Environment environment() {
+            Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+            environment.configuration().set("reknit.store.default.type", "jdbc");
             environment.configuration().set("reknit.store.default.url", url);
-            try (Environment.Binding here = environment.bind()) {
-                AtomicDataSource.of(direct);
-            }
             return environment;
+        }
+    }
+
+    @Nested
+    class Scheduling extends SchedulingSuite {
+        private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
+
+        @Override
+        protected Environment environment() {
+            return sharing(schema.url);
+        }
+
+        @Override
+        protected void advance(Duration time) {
+            schema.advance(time);
+            Engines.stores().get("default").claim(Set.of(), 1, false); // A poll reads the clock.
         }
     }
 
@@ -247,6 +272,12 @@ class PostgresWorkflowTest {
             closing.forEach(Runnable::run);
         }
 
+        @Override
+        void beginSuspect(String key, long due) {
+            super.beginSuspect(key, due);
+            sql.update("update reknit_run set claims = ? where key = ?", StoredRun.SUSPECT_CLAIMS, key);
+        }
+
         @Test
         void expiredOwner_isFenced() {
             StoredRun run = begin("a", RunState.RUNNING);
@@ -256,14 +287,6 @@ class PostgresWorkflowTest {
             assertThat(other.claim(SERVED, 1, true)).hasSize(1);
             assertThatThrownBy(() -> store.record(run, record(1), RunState.RUNNING))
                     .isInstanceOf(FencedException.class);
-        }
-
-        @Test
-        void seededDefect_withoutFencingIsDetected() {
-            sql.execute(
-                    "create function keep_epoch() returns trigger language plpgsql as 'begin new.epoch = old.epoch; return new; end'");
-            sql.execute("create trigger defect before update on reknit_run for each row execute function keep_epoch()");
-            assertThatThrownBy(this::expiredOwner_isFenced).hasMessageContaining("Expecting code to raise a throwable");
         }
 
         @Test

@@ -102,4 +102,34 @@ abstract class RunStoreContract {
         assertThat(store.delete(kept)).isTrue();
         assertThat(store.list(null, null, "", "", 9)).containsExactly(active);
     }
+
+    /** Starts a run whose owners have died several times. */
+    void beginSuspect(String key, long due) {
+        store.begin(
+                new StoredRun(
+                        "order",
+                        key,
+                        UUID.randomUUID(),
+                        1,
+                        RunState.WAITING,
+                        0,
+                        due,
+                        7,
+                        1,
+                        StoredRun.SUSPECT_CLAIMS,
+                        false,
+                        ""),
+                record(0));
+    }
+
+    @Test
+    void claim_takesOneSuspectAtMost() {
+        beginSuspect("first", 1);
+        beginSuspect("second", 2);
+        begin("a", RunState.WAITING);
+        assertThat(store.claim(SERVED, 1, false)).extracting(StoredRun::key).containsExactly("a");
+        begin("b", RunState.WAITING);
+        assertThat(store.claim(SERVED, 9, true)).extracting(StoredRun::key).containsExactlyInAnyOrder("first", "b");
+        assertThat(store.claim(SERVED, 9, true)).extracting(StoredRun::key).containsExactly("second");
+    }
 }

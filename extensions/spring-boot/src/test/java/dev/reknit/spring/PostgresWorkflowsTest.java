@@ -84,6 +84,7 @@ class PostgresWorkflowsTest extends WorkflowsTest {
         application(false).run(context -> {
             assertThatThrownBy(() -> context.getBean(Desk.class).book("atomic", false))
                     .hasMessageContainingAll("is blocked", "AtomicDataSource");
+            assertThat(Rows.take(context.getBean(JdbcTemplate.class))).isZero();
         });
     }
 }

@@ -202,7 +202,7 @@ class WorkflowsTest {
     void commitFails_noSuccessIsRecorded() {
         for (boolean atomic : List.of(false, true)) {
             application(atomic).run(context -> {
-                for (String way : WAYS) {
+                for (String way : atomic ? WAYS : List.of("this", "proxy")) {
                     assertThatThrownBy(() -> context.getBean(Desk.class).book(way, true))
                             .as(way)
                             .hasMessage("commit failed");

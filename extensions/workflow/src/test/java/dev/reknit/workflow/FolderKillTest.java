@@ -1,16 +1,57 @@
 package dev.reknit.workflow;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills processes whose runs are in a folder. */
 class FolderKillTest extends KillSuite {
+    private static final String ENGINE = "dev.reknit.workflow.internal.";
+
     @TempDir
     Path folder;
 
     @Override
     protected List<String> arguments() {
         return List.of("-Dreknit.store.default.folder=" + folder, WorkflowNode.class.getName());
+    }
+
+    @Test
+    void ownerOfAnAbandonedRun_commitsNothing() throws Exception {
+        NodeProcess node = launch();
+        node.send("stop a before1", "call a 5");
+        node.await("stopped", 1);
+        assertThat(node.ask("abandon a")).isEqualTo("abandoned");
+        node.send("continue");
+        node.await("outcome a", 2);
+        assertThat(node.ask("balance a")).as("balance of a").isEqualTo("0");
+    }
+
+    @Test
+    void seededDefect_noFencing() throws Exception {
+        seedDefect(ENGINE + "FolderRunStore", "throw new FencedException(run);", "");
+        assertThatThrownBy(this::ownerOfAnAbandonedRun_commitsNothing).hasMessageStartingWith("[balance of");
+    }
+
+    @Test
+    void seededDefect_recordBeforeTheEffect() throws Exception {
+        seedDefect(
+                ENGINE + "StepCall",
+                "staged = null;",
+                "if ((outcome = execution.append(resultRecord(null))) != null) return body.call();");
+        assertThatThrownBy(this::killAtEachRecordAndInReplay_atomicStepsActOnce_othersRepeatWithTheirKey)
+                .hasMessageStartingWith("[balance of");
+    }
+
+    @Test
+    void seededDefect_skippedCompensationAfterARestart() throws Exception {
+        seedDefect(
+                ENGINE + "StepCall", "execution.undos.push(", "if (execution.run.epoch() == 1) execution.undos.push(");
+        assertThatThrownBy(this::killAtEachRecordAndInReplay_atomicStepsActOnce_othersRepeatWithTheirKey)
+                .hasMessageStartingWith("[refunds of");
     }
 }

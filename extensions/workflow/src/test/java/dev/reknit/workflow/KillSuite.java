@@ -2,27 +2,39 @@ package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Kills processes that have runs in progress, on any store. */
 @Timeout(180)
 public abstract class KillSuite {
     private final List<NodeProcess> nodes = new ArrayList<>();
+    private String classPath = System.getProperty("java.class.path");
+
+    @TempDir
+    Path defective;
 
     /** Returns the options and the main class of a {@link WorkflowNode} on the test's store. */
     protected abstract List<String> arguments();
 
     /** Lets the time pass for which a dead process keeps its runs. */
     protected void outliveLease() {}
+
+    /** Checks the rows that the atomic steps of a run have written, if the store has a database. */
+    protected void assertRows(String key, List<Long> amounts) {}
 
     @AfterEach
     protected final void killAll() throws InterruptedException {
@@ -33,10 +45,30 @@ public abstract class KillSuite {
 
     /** Starts a process, which resumes runs only on command. */
     protected final NodeProcess launch() throws IOException {
-        NodeProcess node = new NodeProcess(arguments());
+        NodeProcess node = new NodeProcess(classPath, arguments());
         nodes.add(node);
         node.await("ready", 1);
         return node;
+    }
+
+    /** Compiles a class of this module with some of its source replaced, for all processes that start from now on. */
+    protected final void seedDefect(String className, String correct, String wrong) throws IOException {
+        Path original = Path.of("src/main/java", className.replace('.', '/') + ".java");
+        String source = Files.readString(original);
+        assertThat(source).containsOnlyOnce(correct);
+        Path changed = Files.writeString(defective.resolve(original.getFileName()), source.replace(correct, wrong));
+        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+        assertThat(javac.run(
+                        System.out,
+                        System.err,
+                        "-proc:none",
+                        "-cp",
+                        classPath,
+                        "-d",
+                        defective.toString(),
+                        changed.toString()))
+                .isZero();
+        classPath = defective + File.pathSeparator + classPath;
     }
 
     private NodeProcess replace(NodeProcess node) throws Exception {
@@ -112,6 +144,7 @@ public abstract class KillSuite {
                 .as("refunds of %s", key)
                 .isEqualTo(Collections.nCopies(order.fails() ? order.executionsOf(5) : 0, charges.get(0)));
         assertThat(node.ask("balance " + key)).as("balance of %s", key).isEqualTo(order.fails() ? "1" : "5");
+        assertRows(key, order.fails() ? List.of(500L, -499L) : List.of(5L));
         assertThat(outcome).isEqualTo(order.fails() ? "sold out" : charges.get(0));
     }
 

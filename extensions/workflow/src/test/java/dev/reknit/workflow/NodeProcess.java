@@ -18,13 +18,13 @@ public final class NodeProcess {
     private final List<String> output = new CopyOnWriteArrayList<>();
     private final Thread reader;
 
-    NodeProcess(List<String> arguments) throws IOException {
+    NodeProcess(String classPath, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                System.getProperty("java.class.path")));
+                classPath));
         command.addAll(arguments);
         process = new ProcessBuilder(command).redirectErrorStream(true).start();
         input = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);

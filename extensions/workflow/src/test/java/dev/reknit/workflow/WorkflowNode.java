@@ -7,6 +7,7 @@ import dev.reknit.Workflow;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Hooks;
+import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.Registration;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,9 +28,19 @@ public final class WorkflowNode {
     /** Marks the lines that are meant for the test. */
     static final String MARK = "> ";
 
+    private static BiConsumer<String, Long> rows = (key, cents) -> {};
+
     private final Set<String> stops = ConcurrentHashMap.newKeySet();
 
+    private final Semaphore released = new Semaphore(0);
+
     private WorkflowNode() {}
+
+    /** Serves as {@link #main} does, and passes the key and amount of each atomic step to a writer of rows. */
+    public static void serve(BiConsumer<String, Long> writer) {
+        rows = writer;
+        main(new String[0]);
+    }
 
     /** Serves the default store until the input ends. */
     public static void main(String[] args) {
@@ -42,6 +54,7 @@ public final class WorkflowNode {
                     List<String> words = List.of(line.split(" "));
                     switch (words.get(0)) {
                         case "resume" -> registration.resume();
+                        case "continue" -> node.released.release();
                         case "stop" -> node.stops.add(words.get(1) + " " + words.get(2));
                         default -> new Thread(() -> print("outcome", words.get(1), node.outcome(words))).start();
                     }
@@ -67,6 +80,10 @@ public final class WorkflowNode {
                     Workflows.find("order", key)
                             .map(run -> run.await(StoreFixture.PATIENCE))
                             .orElse("none");
+                case "abandon" -> {
+                    new Operations(Engines.stores().get("default")).abandon("order", key);
+                    yield "abandoned";
+                }
                 case "balance" -> Checkpoints.get(Account.class, key).cents();
                 default -> throw new IllegalArgumentException(words.toString());
             };
@@ -78,24 +95,30 @@ public final class WorkflowNode {
     /** An order above 100 cents fails at its last step, and is compensated. */
     @Workflow(name = "order")
     String order(@Key String key, long cents) {
-        reach(key, "body");
-        reserve(key, cents);
-        reach(key, "reserved");
-        String receipt = charge(key);
-        ship(cents);
-        return receipt;
+        try {
+            reach(key, "body");
+            reserve(key, cents);
+            reach(key, "reserved");
+            String receipt = charge(key);
+            ship(cents);
+            return receipt;
+        } finally {
+            print("left", key);
+        }
     }
 
     @Step(undo = "release")
     @Atomic
     static void reserve(String key, long cents) {
         Checkpoints.get(Account.class, key).deposit(cents);
+        rows.accept(key, cents);
     }
 
     /** Keeps a fee of one cent, so that the balance shows how often each of the two has acted. */
     @Atomic
     static void release(String key, long cents) {
         Checkpoints.get(Account.class, key).withdraw(cents - 1);
+        rows.accept(key, 1 - cents);
     }
 
     @Step(undo = "refund")
@@ -118,7 +141,7 @@ public final class WorkflowNode {
     private void reach(String key, String point) {
         if (stops.contains(key + " " + point)) {
             print("stopped", key, point);
-            new Semaphore(0).acquireUninterruptibly();
+            released.acquireUninterruptibly();
         }
     }
 

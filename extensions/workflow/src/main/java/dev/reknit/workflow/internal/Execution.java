@@ -418,6 +418,14 @@ final class Execution {
         }
     }
 
+    /** Halts before an atomic step acts if its record could not commit with it. */
+    void checkJoinable() {
+        stored(() -> {
+            engine.store.checkJoinable();
+            return true;
+        });
+    }
+
     /** Halts if an atomic step was rolled back because an object was busy. That is no outcome: the run waits. */
     void checkContention(Exception failure) {
         if (CommitFailures.isContention(failure)) {

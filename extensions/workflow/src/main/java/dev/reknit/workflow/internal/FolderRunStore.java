@@ -294,11 +294,15 @@ public final class FolderRunStore implements RunStore {
     }
 
     @Override
-    public List<StoredRecord> history(StoredRun run) {
+    public @Nullable StoredRecord start(StoredRun run) {
         StartSlot.Start staged = starts.find(id(run));
-        if (staged != null && staged.run().id().equals(run.id())) {
-            return List.of(staged.entry().toRecord());
-        }
+        return staged != null
+                ? staged.entry().toRecord()
+                : history(run).stream().findFirst().orElse(null);
+    }
+
+    @Override
+    public List<StoredRecord> history(StoredRun run) {
         List<StoredRecord> history = new ArrayList<>();
         read(shard(run.key()), shard -> history.addAll(shard.history(run)));
         return history;

@@ -20,6 +20,9 @@ public interface RunStore extends AutoCloseable {
     /** Inserts a run, which this process owns if it is RUNNING. If name and key exist, returns that run instead. */
     StoredRun begin(StoredRun run, StoredRecord start);
 
+    /** Checks, before a step acts, that its record can join the atomic call of this thread. */
+    default void checkJoinable() {}
+
     /**
      * Appends a record, sets the state and resets the claims.
      *
@@ -49,6 +52,10 @@ public interface RunStore extends AutoCloseable {
     /** Returns a run; null if there is none. */
     @Nullable
     StoredRun find(String name, String key);
+
+    /** Returns the first record of a run, as the transaction of this thread sees it; null if there is none. */
+    @Nullable
+    StoredRecord start(StoredRun run);
 
     /** Returns the records with the run's id, by index. */
     List<StoredRecord> history(StoredRun run);

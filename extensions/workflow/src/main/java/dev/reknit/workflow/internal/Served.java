@@ -5,7 +5,6 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.workflow.RunState;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -54,22 +53,24 @@ final class Served {
                 false,
                 "");
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
+        UUID withoutStart = null;
         while (true) {
             StoredRun run = insert(fresh, start);
             if (run.id().equals(fresh.id())) {
                 return new RunHandle(this, run, execute ? execute(run, start, false) : null);
             }
-            List<StoredRecord> history = engine.store.history(run);
-            if (!history.isEmpty()) { // Otherwise it was purged just now.
-                if (!Fingerprint.of(arguments(history.get(0).payload())).equals(Fingerprint.of(copy))) {
+            StoredRecord earlier = engine.store.start(run);
+            if (earlier != null) { // Otherwise it was purged just now.
+                if (!Fingerprint.of(arguments(earlier.payload())).equals(Fingerprint.of(copy))) {
                     throw new RefusedCallException("The run " + key + " of " + run.name()
                             + " exists with other arguments. Repeat the same call, or use a new key");
                 }
                 return new RunHandle(this, run, null);
             }
-            if (run.equals(engine.store.find(run.name(), key))) {
+            if (run.id().equals(withoutStart)) { // It is damaged, and its execution reports that.
                 return new RunHandle(this, run, null);
             }
+            withoutStart = run.id();
         }
     }
 

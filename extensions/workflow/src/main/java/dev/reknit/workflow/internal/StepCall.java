@@ -146,6 +146,7 @@ final class StepCall implements DurableAttempts {
             Object result = unit.run(() -> {
                 AtomicUnit transaction = Objects.requireNonNull(AtomicUnit.current());
                 transaction.delegateLimit();
+                execution.checkJoinable();
                 Object value = hooked(body);
                 if (!transaction.isRolledBack()) {
                     staged = execution.write(resultRecord(value));
