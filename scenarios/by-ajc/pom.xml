@@ -49,6 +49,11 @@
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -65,6 +65,11 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

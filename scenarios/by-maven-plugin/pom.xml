@@ -25,6 +25,11 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-reactor</artifactId>
         </dependency>
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-workflow</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>

@@ -10,7 +10,8 @@ import java.lang.annotation.Target;
  * Records the outcome of a method that a {@link Workflow} calls. A recorded step never runs again; one that a crash
  * interrupts does. An {@link Atomic} or {@link Journaled} step commits with its record, and so acts exactly once.
  *
- * <p>Policies apply inside the step. Outside of a run, or within another step, it is a plain call.
+ * <p>Policies apply inside the step. Outside of a run, or within another step, it is a plain call. An override or
+ * implementation of a step or undo method inherits this annotation.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -11,7 +11,8 @@ import java.lang.annotation.Target;
  * returns its outcome instead of running. The body must therefore leave all effects to steps.
  *
  * <p>There is one run for each value of the {@link Key} parameter, or one for each call if there is none. It needs the
- * artifact {@code reknit-workflow}, and a receiver that was passed to {@code Workflows.serve}.
+ * artifact {@code reknit-workflow}, and a receiver that was passed to {@code Workflows.serve}. An override or
+ * implementation must repeat this annotation and the key.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,9 +1,13 @@
 package dev.reknit.aspectj;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.RefusedCallException;
+import dev.reknit.Step;
+import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.MethodGuard;
+import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.state.CheckpointGate;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -15,12 +19,19 @@ import org.jspecify.annotations.Nullable;
 
 /** A method that the aspect surrounds: which guards its calls pass. Immutable. */
 final class AdvisedMethod {
-    private static final AdvisedMethod UNGUARDED = new AdvisedMethod(null, null);
+    private static final AdvisedMethod UNGUARDED = new AdvisedMethod(null, null, null);
 
     private final @Nullable MethodGuard guard;
     private final @Nullable CheckpointedBody state;
 
-    private AdvisedMethod(@Nullable MethodGuard guard, @Nullable CheckpointedBody state) {
+    /** The method if it is a workflow or a step. Replay needs recorded clocks and saveable classes, which aspects lack. */
+    private final @Nullable Method recorded;
+
+    private final boolean workflow;
+
+    private AdvisedMethod(@Nullable MethodGuard guard, @Nullable CheckpointedBody state, @Nullable Method recorded) {
+        this.recorded = recorded;
+        this.workflow = recorded != null && Declared.of(recorded).annotation(Workflow.class) != null;
         this.guard = guard;
         this.state = state;
     }
@@ -33,16 +44,22 @@ final class AdvisedMethod {
         Method method = find(lookup.lookupClass(), name, type);
         if (method == null) {
             // Reflection fails for a class that mentions one that is not there; the guard says so.
-            return new AdvisedMethod(MethodGuard.of(lookup, name, type), null);
+            return new AdvisedMethod(MethodGuard.of(lookup, name, type), null, null);
         }
-        if (isNobodys(method) || Refusals.reason(method).isPresent()) {
+        if (isNobodys(method)) {
             return UNGUARDED;
         }
-        Checkpointed checkpointed = Declared.of(method).annotation(Checkpointed.class);
+        Declared declared = Declared.of(method);
+        Method recorded =
+                declared.annotation(Workflow.class) != null || declared.annotation(Step.class) != null ? method : null;
+        if (Refusals.reason(method).isPresent()) {
+            return new AdvisedMethod(null, null, recorded);
+        }
+        Checkpointed checkpointed = declared.annotation(Checkpointed.class);
         CheckpointedBody state = checkpointed == null
                 ? null
                 : new CheckpointedBody(CheckpointGate.of(lookup, name, type.toMethodDescriptorString()));
-        return new AdvisedMethod(MethodGuard.of(lookup, name, type), state);
+        return new AdvisedMethod(MethodGuard.of(lookup, name, type), state, recorded);
     }
 
     private static @Nullable Method find(Class<?> owner, String name, MethodType type) {
@@ -69,6 +86,10 @@ final class AdvisedMethod {
     /** Makes a call. */
     @Nullable
     Object call(ProceedingJoinPoint point) throws Throwable {
+        if (recorded != null && (workflow || WorkflowBody.isActive())) {
+            throw new RefusedCallException(recorded + " is woven by AspectJ, which cannot record workflows or steps."
+                    + " Exclude its class from AspectJ, and weave it with Reknit's build plugin or agent");
+        }
         if (guard == null) {
             return point.proceed();
         }

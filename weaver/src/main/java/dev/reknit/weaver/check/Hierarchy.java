@@ -97,7 +97,8 @@ final class Hierarchy {
         return List.copyOf(found.values());
     }
 
-    private MethodModel inherited(ClassModel owner, MethodModel declared) {
+    /** Returns a method of a supertype with the type arguments of this class. */
+    MethodModel inherited(ClassModel owner, MethodModel declared) {
         Map<String, TypeUse> variables = arguments().getOrDefault(owner.name(), Map.of());
         if (variables.isEmpty() || declared.signature() == null) {
             return declared;

@@ -1,12 +1,15 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.CapturableTypes.Verdict;
+import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.RawClassFile;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,6 +34,7 @@ final class StateWalk {
 
     private final Types types;
     private final boolean saved;
+    private final boolean recorded;
     private final Queue<Step> ahead = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
     private final Set<String> told = new HashSet<>();
@@ -79,17 +83,26 @@ final class StateWalk {
 
     /** Looks for what cannot be captured. */
     static StateWalk captured(Types types) {
-        return new StateWalk(types, false);
+        return new StateWalk(types, false, false);
     }
 
     /** Looks for what cannot be written to a store, either. */
     static StateWalk saved(Types types) {
-        return new StateWalk(types, true);
+        return new StateWalk(types, true, false);
     }
 
-    private StateWalk(Types types, boolean saved) {
+    /** Returns the reasons why a workflow can record no value of a type. */
+    static List<Obstacle> recorded(Types types, String path, TypeUse value) {
+        StateWalk walk = new StateWalk(types, true, true);
+        walk.ahead.add(
+                new Step(path, value.bind(Map.of()), value.display(), "; use data, such as an id, a record or a list"));
+        return walk.obstacles().stream().filter(Obstacle::certain).toList();
+    }
+
+    private StateWalk(Types types, boolean saved, boolean recorded) {
         this.types = types;
         this.saved = saved;
+        this.recorded = recorded;
     }
 
     /** Adds an object of a class to what is captured. */
@@ -144,7 +157,10 @@ final class StateWalk {
         if (step.type() instanceof TypeUse.Array array) {
             ahead.add(step.inside(step.path() + "[]", array.element()));
         } else if (step.type() instanceof TypeUse.Named use) {
-            String whyNotSaved = saved ? notSaved(use.name()) : null;
+            if (recorded && hasCodec(use.name())) {
+                return;
+            }
+            String whyNotSaved = recorded ? notRecorded(step, use.name()) : saved ? notSaved(use.name()) : null;
             if (whyNotSaved != null) {
                 refuse(step, whyNotSaved);
                 return;
@@ -161,6 +177,32 @@ final class StateWalk {
                 case UNKNOWN -> lookInto(step, use);
             }
         }
+    }
+
+    private boolean hasCodec(String name) {
+        return types.index().services(StateCodec.class.getName()).stream().anyMatch(codec -> {
+            byte[] classFile = types.index().read(codec.name());
+            return classFile != null && new RawClassFile(classFile).hasTextBeginning(name);
+        });
+    }
+
+    private @Nullable String notRecorded(Step step, String name) {
+        if (!step.above() && Lambdas.isTask(name) && seen.isEmpty()) {
+            return "which is code";
+        }
+        if (isPlatform(name)) {
+            return !step.above() && UnsaveableState.isUnsupported(name) ? "which has no StateCodec" : notSaved(name);
+        }
+        for (AnnotationModel each :
+                types.index().find(name).map(ClassModel::annotations).orElse(List.of())) {
+            if (each.descriptor().endsWith("/persistence/Entity;")) {
+                return "which is a JPA entity";
+            }
+            if (each.descriptor().equals("Ldev/reknit/Checkpointed;")) {
+                return "which is a durable object";
+            }
+        }
+        return notSaved(name);
     }
 
     private @Nullable String notSaved(String name) {
@@ -260,7 +302,8 @@ final class StateWalk {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);
                 String mending = "; make " + simpleName(type) + "." + field.name() + " @Ephemeral or transient";
-                ahead.add(new Step(step.path() + "." + field.name(), of, of.display(), mending));
+                ahead.add(new Step(
+                        step.path() + "." + field.name(), of, of.display(), recorded ? step.mending() : mending));
             }
         }
     }

@@ -6,7 +6,6 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.model.WorkflowMethods;
 import java.util.Objects;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
@@ -104,8 +103,6 @@ public record Subject(
 
     /** Whether the method is a step of workflows, or the undo method of one. */
     boolean isStep() {
-        return hasPolicy(WorkflowMethods.STEP)
-                || (method != null
-                        && type.methods().stream().anyMatch(each -> WorkflowMethods.undoes(guarded(), each)));
+        return method != null && new RecordedMethods(type, index).step(method) != null;
     }
 }

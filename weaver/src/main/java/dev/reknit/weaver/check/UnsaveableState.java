@@ -51,6 +51,11 @@ final class UnsaveableState extends MethodVisitor {
         return found;
     }
 
+    /** Returns whether a class of the JDK is known to need a codec. */
+    static boolean isUnsupported(String name) {
+        return TYPES.matcher("L" + name + ";").matches() && !name.equals("java/sql/JDBCType");
+    }
+
     @Override
     public void visitTypeInsn(int opcode, String name) {
         if (opcode == Opcodes.NEW) {

@@ -27,6 +27,7 @@ public final class LoadedRefusals {
                         whole,
                         refusal(whole, "", "Checkpointed", "its objects would need members that it does not have"));
         List<MethodPlan> methods = new ArrayList<>();
+        List<ClassPlan.RefusedMethod> refused = new ArrayList<>(plan.refused());
         List<Problem> problems = new ArrayList<>(plan.problems());
         for (MethodPlan each : plan.methods()) {
             Optional<String> reason = reason(plan, each);
@@ -34,14 +35,20 @@ public final class LoadedRefusals {
                 methods.add(each);
             } else {
                 String policy = each.applied().get(0).values().name();
-                problems.add(refusal(plan, each.method().display(), policy, reason.get()));
+                Problem problem = refusal(plan, each.method().display(), policy, reason.get());
+                problems.add(problem);
+                if (each.isRecorded()) {
+                    refused.add(Durability.refused(plan.type(), each.method(), problem.line()));
+                }
             }
         }
         for (ClassPlan.FieldPlan each : plan.fields()) {
             String reason = "existing objects have already initialized this field";
             problems.add(refusal(plan, each.field().name(), "Redundant", reason));
         }
-        List<ClassPlan.RefusedMethod> refused = inUse ? List.of() : plan.refused();
+        if (inUse) {
+            refused.clear();
+        }
         return new ClassPlan(plan.type(), methods, List.of(), problems, plan.rules(), null, refused, null, null);
     }
 

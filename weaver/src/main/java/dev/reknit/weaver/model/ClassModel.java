@@ -109,9 +109,11 @@ public record ClassModel(
                 : method.has(Opcodes.ACC_ABSTRACT);
     }
 
-    /** Who overrides an atomic method does not get the annotation, but is told so. */
+    /** Overrides of atomic methods and workflows are checked, and those of steps and their undo methods are woven. */
     private boolean isForHeirs(MethodModel method) {
         return isContract(method)
+                || method.annotation(WorkflowMethods.STEP).isPresent()
+                || method.annotation(WorkflowMethods.WORKFLOW).isPresent()
                 || (isOverridable(method)
                         && method.annotation("Ldev/reknit/Atomic;").isPresent());
     }

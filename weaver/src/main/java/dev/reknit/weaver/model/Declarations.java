@@ -78,6 +78,11 @@ public final class Declarations {
         }
     }
 
+    /** Returns the supertypes that pass on annotations, nearest first and classes before interfaces. */
+    public List<ClassModel> supertypes() {
+        return above;
+    }
+
     /** The annotation of a descriptor that holds for a method. */
     public Optional<Found> find(MethodModel method, String descriptor) {
         Found own = on(type, method, method.annotations(), descriptor);

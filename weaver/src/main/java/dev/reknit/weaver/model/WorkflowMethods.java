@@ -14,12 +14,6 @@ public final class WorkflowMethods {
 
     private WorkflowMethods() {}
 
-    /** Returns whether a method is a workflow but no step, so that its body is replayed. */
-    public static boolean isReplayed(MethodModel method) {
-        return method.annotation(WORKFLOW).isPresent()
-                && method.annotation(STEP).isEmpty();
-    }
-
     /** Returns the workflows and steps of a class. */
     public static List<MethodModel> of(ClassModel type) {
         List<MethodModel> found = new ArrayList<>();

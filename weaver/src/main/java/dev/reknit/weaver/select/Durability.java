@@ -55,7 +55,7 @@ public final class Durability {
      *
      * @param why a clause that ends with the cure
      */
-    static ClassPlan.RefusedMethod refused(ClassModel type, MethodModel method, String why) {
+    public static ClassPlan.RefusedMethod refused(ClassModel type, MethodModel method, String why) {
         return new ClassPlan.RefusedMethod(
                 method,
                 type.binaryName() + "." + method.display() + " was not called, since its changes would not be saved: "

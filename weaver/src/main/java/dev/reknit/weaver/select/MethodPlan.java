@@ -129,8 +129,12 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return values(PolicyAnnotation.LOCKED) != null
                 || values(PolicyAnnotation.LEADER_ONLY) != null
                 || values(PolicyAnnotation.BACKED_UP) != null
-                || isWorkflow()
-                || values(PolicyAnnotation.STEP) != null;
+                || isRecorded();
+    }
+
+    /** Whether it is a workflow, a step or an undo method. */
+    public boolean isRecorded() {
+        return isWorkflow() || values(PolicyAnnotation.STEP) != null;
     }
 
     /** Whether the state of the arguments is captured, too. */

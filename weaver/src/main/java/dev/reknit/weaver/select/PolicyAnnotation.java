@@ -110,6 +110,10 @@ public enum PolicyAnnotation {
 
     /** Whether rules and configuration may name it. Replay depends on the steps, so only code declares those. */
     public boolean isConfigurable() {
-        return this != WORKFLOW && this != STEP;
+        return !isRecorded();
+    }
+
+    boolean isRecorded() {
+        return this == WORKFLOW || this == STEP;
     }
 }

@@ -12,6 +12,7 @@ import dev.reknit.weaver.check.JournalChoice;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.ReadOnceTypes;
+import dev.reknit.weaver.check.RecordedMethods;
 import dev.reknit.weaver.check.ReplayCheck;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.AnnotationModel;
@@ -21,11 +22,9 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.model.WorkflowMethods;
 import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,7 +49,7 @@ public final class Selection {
     private final RuleMarks marks;
     private final Set<String> places = new TreeSet<>();
     private final Origins origins;
-    private final List<MethodModel> steps;
+    private final RecordedMethods recorded;
     private final List<MethodPlan> methods = new ArrayList<>();
     private final List<ClassPlan.RefusedMethod> refused = new ArrayList<>();
     private final List<ClassPlan.FieldPlan> fields = new ArrayList<>();
@@ -66,7 +65,7 @@ public final class Selection {
         this.type = type;
         this.index = index;
         this.rules = rules;
-        this.steps = WorkflowMethods.of(type);
+        this.recorded = new RecordedMethods(type, index);
         this.origins = new Origins(type, index);
         this.marks = RuleMarks.of(type);
         this.places.addAll(marks.places());
@@ -131,7 +130,7 @@ public final class Selection {
                 ClassModel.Lambda adapter = new ClassModel.Lambda(implemented, each.name(), each.descriptor(), body);
                 List<Applied> applied = each.has(Opcodes.ACC_ABSTRACT) ? origins.find(adapter) : List.of();
                 if (!applied.isEmpty()) {
-                    warnOfReference(adapter, applied, "a function");
+                    reportUnguarded(adapter, applied, "a function");
                 }
             }
         }
@@ -207,6 +206,9 @@ public final class Selection {
     }
 
     private void lookAtMembers() {
+        Problems found = new Problems();
+        recorded.checkImplementations(found);
+        problems.addAll(found.all());
         look(FormerNames.class, type.annotations(), null);
         index.annotation(type, Type.getDescriptor(Replicated.class))
                 .ifPresent(each -> look(Replicated.class, List.of(each.annotation()), null));
@@ -234,7 +236,7 @@ public final class Selection {
     }
 
     private void look(MethodModel method) {
-        if (!isDeclared(method)) {
+        if (!isDeclared(method) || refusesOverride(method)) {
             return;
         }
         Problems found = new Problems();
@@ -249,6 +251,18 @@ public final class Selection {
         int before = problems.size();
         problems.addAll(found.all());
         add(method, applied, !found.hasErrors(), before);
+    }
+
+    private boolean refusesOverride(MethodModel method) {
+        Problems found = new Problems();
+        if (hasBody(method)) {
+            recorded.checkOverride(method, found);
+        }
+        if (found.hasErrors()) {
+            problems.addAll(found.all());
+            refused.add(Durability.refused(type, method, String.join("; ", texts(found.all()))));
+        }
+        return found.hasErrors();
     }
 
     /**
@@ -271,7 +285,7 @@ public final class Selection {
             warnOfCallerQuestions(method, acting.get(0));
             methods.add(plan(method, acting));
         } else if (!whole
-                && (promisesMore(new MethodPlan(method, applied)) || steps.contains(method))
+                && (promisesMore(new MethodPlan(method, applied)) || new MethodPlan(method, applied).isRecorded())
                 && hasBody(method)) {
             refused.add(Durability.refused(type, method, errors(before)));
         }
@@ -379,21 +393,29 @@ public final class Selection {
         if (known) {
             return;
         }
-        if (body == null) {
-            warnOfReference(lambda, applied, lambda.body().name());
+        if (body == null || applied.get(0).guard().isRecorded()) {
+            reportUnguarded(lambda, applied, lambda.body().name());
         } else if (isWeavable(body, applied)) {
             add(body, applied, true, problems.size());
         }
     }
 
-    private void warnOfReference(ClassModel.Lambda lambda, List<Applied> applied, String target) {
+    private void reportUnguarded(ClassModel.Lambda lambda, List<Applied> applied, String target) {
         Problems found = new Problems();
-        found.warning(
-                WeaveCode.ANNOTATION_NOT_APPLIED,
-                new Subject(type, null, null, applied.get(0).values(), index),
-                "not applied: " + lambda.type().replace('/', '.')
-                        + " asks for it, but is implemented by a reference to " + target
-                        + ", which others may call as well; write a lambda that calls it");
+        Subject subject = new Subject(type, null, null, applied.get(0).values(), index);
+        String face = lambda.type().replace('/', '.');
+        if (applied.get(0).guard().isRecorded()) {
+            found.error(
+                    subject,
+                    "implements " + face
+                            + " by a lambda or method reference, which has no stable name to record; write a class");
+        } else {
+            found.warning(
+                    WeaveCode.ANNOTATION_NOT_APPLIED,
+                    subject,
+                    "not applied: " + face + " asks for it, but is implemented by a reference to " + target
+                            + ", which others may call as well; write a lambda that calls it");
+        }
         problems.addAll(found.all());
     }
 
@@ -416,15 +438,12 @@ public final class Selection {
     }
 
     private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) {
-        if (WorkflowMethods.isReplayed(method) && !origins.isOn(method, guard)) {
+        if (recorded.isReplayed(method) && !origins.isOn(method, guard)) {
             return null; // Policies of the class do not apply to a replayed body.
         }
         if (guard == PolicyAnnotation.STEP && !origins.isOn(method, guard)) {
-            for (MethodModel each : steps) {
-                if (WorkflowMethods.undoes(method, each)) {
-                    return applied(guard, new AnnotationModel(guard.descriptor(), Map.of()), Applied.Source.METHOD);
-                }
-            }
+            AnnotationModel step = hasBody(method) ? recorded.step(method) : null;
+            return step == null ? null : applied(guard, step, Applied.Source.METHOD);
         }
         if (guard.tier() == PolicyAnnotation.Tier.QUALIFIER) {
             Applied qualifier = origins.findQualifier(guard, method);

@@ -1,12 +1,12 @@
 package dev.reknit.weaver.track;
 
 import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.RecordedMethods;
 import dev.reknit.weaver.check.StateTypes;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
-import dev.reknit.weaver.model.WorkflowMethods;
 import dev.reknit.weaver.track.NestMembers.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,13 @@ final class Saving {
 
     /** Makes the arguments and results of the workflows and steps of a class saveable. */
     void addRecorded(ClassModel type, OwnedTypes tracked) {
-        List<MethodModel> methods = WorkflowMethods.of(type);
+        RecordedMethods recorded = new RecordedMethods(type, index);
+        List<MethodModel> methods = new ArrayList<>();
+        for (MethodModel each : type.methods()) {
+            if (recorded.recordsResult(each)) {
+                methods.add(each);
+            }
+        }
         if (!methods.isEmpty()) {
             StateTypes values = StateTypes.ofCalls(methods, index);
             tracked.add(values);

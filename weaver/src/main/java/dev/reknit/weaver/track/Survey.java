@@ -53,6 +53,9 @@ public final class Survey {
         }
         for (String each : OwnedTypes.supertypes(pool.get())) {
             saving.subtypes().add(each, name);
+            if (index.annotated(each).isPresent()) { // It may override a step with more specific types.
+                index.find(name).ifPresent(type -> saving.addRecorded(type, types));
+            }
         }
         neighbours.add(name, pool.get(), classFile);
         return mayBeCheckpointed.test(classFile) && addIfCheckpointed(classFile);

@@ -202,6 +202,10 @@ public final class TrackingDecisions {
             decisions.fail(List.of(type.name()), Severity.ERROR, torn);
             return null;
         }
+        // The agent may decide on a nest before its class with the steps loads: for a nestmate, or for a subclass.
+        for (Member each : kin.members().values()) {
+            saving.addRecorded(each.type(), types);
+        }
         Roots roots = Roots.of(kin, plans, types, saving.types());
         if (roots.isEmpty() || !isWhole(kin, plans)) {
             return null;

@@ -19,7 +19,13 @@ final class Overrides {
 
     /** Refuses a class that replaces an inherited step by a plain method, which each replay would repeat. */
     static void check(Class<?> type) {
-        methods(type).filter(Overrides::isStep).forEach(each -> resolve(each, type));
+        for (Method each : methods(type).toList()) {
+            Step step = Declared.of(each).annotation(Step.class);
+            if (step != null) {
+                resolve(each, type);
+                declaredUndo(each, step.undo()).ifPresent(undo -> resolve(undo, type));
+            }
+        }
     }
 
     /** Returns the method that a call of a step reaches in a class. Refuses an override that is not a step. */

@@ -2,6 +2,7 @@ package dev.reknit.scenarios.aspectj;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.acme.workflows.Order;
 import dev.reknit.scenarios.Script;
 import dev.reknit.scenarios.bodies.Flow;
 import dev.reknit.scenarios.durable.Account;
@@ -38,6 +39,7 @@ class RefusalsTest {
         new Reflected().shown(List.of());
         new Flow().loops(1, Script.failing(0));
         new Account(1);
+        Order.twice(1);
         new Attempts(Script.failing(0));
         Stream<String> ofMonitors = Stream.of(
                         "Flow.monitors(Object,Script): @Retry",
@@ -60,8 +62,12 @@ class RefusalsTest {
                         "Attempts.once(String): @Checkpointed, @Journaled",
                         "Attempts.state(): @Checkpointed")
                 .map(each -> each + OUTLIVE);
+        Stream<String> ofTransactions = Stream.of(
+                "Order.book(String): @Atomic not possible by AspectJ: transactions need write"
+                        + " barriers, which aspects cannot add; use Reknit's weaver for the class and the objects that it changes");
         assertThat(WhatIsTold.LINES)
-                .containsExactlyInAnyOrderElementsOf(
-                        Stream.concat(ofMonitors, ofDurableObjects).toList());
+                .containsExactlyInAnyOrderElementsOf(Stream.of(ofMonitors, ofDurableObjects, ofTransactions)
+                        .flatMap(each -> each)
+                        .toList());
     }
 }

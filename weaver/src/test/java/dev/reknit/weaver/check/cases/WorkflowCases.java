@@ -1,15 +1,26 @@
 package dev.reknit.weaver.check.cases;
 
+import dev.reknit.Backoff;
+import dev.reknit.Checkpointed;
 import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Right and wrong uses of {@link Workflow} and {@link Step}. */
@@ -56,22 +67,9 @@ final class WorkflowCases {
         }
 
         @Step
-        @Expect("error: @Step: cannot record a java.util.stream.Stream; use data, such as a record or a list")
-        Stream<String> stream() {
-            return Stream.of();
-        }
-
-        @Step
         @Expect("error: @Step: cannot record an asynchronous result; return the value itself")
         CompletionStage<String> later() {
             return new CompletableFuture<>();
-        }
-
-        @Workflow
-        @Expect(
-                "error: @Workflow: uses other threads by parallelStream, where steps are not recorded; move that into a step")
-        void parallel(List<Integer> amounts) {
-            amounts.parallelStream().forEach(this::add);
         }
 
         @Workflow
@@ -79,12 +77,366 @@ final class WorkflowCases {
         boolean file(String name) {
             return Files.exists(Path.of(name));
         }
+    }
+
+    static class Values {
+        record Page<T>(int number, T rows) {}
+
+        @Checkpointed
+        static class Account {}
+
+        @Step
+        @Expect("error: @Step: the result is a java.util.stream.Stream<java.lang.String>, which has a position in"
+                + " data that cannot be read twice, so it cannot be saved; use data, such as an id, a record or a list")
+        Stream<String> stream() {
+            return null;
+        }
+
+        @Step
+        @Expect("error: @Step: the result.rows is a java.util.stream.Stream<java.lang.String>, which has a position"
+                + " in data that cannot be read twice, so it cannot be saved; use data, such as an id, a record or a"
+                + " list")
+        Page<Stream<String>> inRecord() {
+            return null;
+        }
+
+        @Step
+        @Expect("error: @Step: the result[] is a java.util.stream.Stream<java.lang.String>, which has a position in"
+                + " data that cannot be read twice, so it cannot be saved; use data, such as an id, a record or a list")
+        List<Stream<String>> inList() {
+            return null;
+        }
+
+        @Step
+        @Expect("error: @Step: the result[] is a dev.reknit.weaver.check.cases.WorkflowCases$Values$Account, which"
+                + " is a durable object, so it cannot be saved; use data, such as an id, a record or a list")
+        Account[] durable() {
+            return null;
+        }
+
+        @Step
+        @Expect("error: @Step: the result is a java.nio.file.Path, which has no StateCodec, so it cannot be saved;"
+                + " use data, such as an id, a record or a list")
+        Path path() {
+            return null;
+        }
 
         @Workflow
-        @Expect(
-                "warning: @Workflow: uses the field total, which the step add does not write in a replay; return the value from the step")
-        int field() {
+        @Expect("error: @Workflow: argument 1 is a java.lang.Runnable, which is code, so it cannot be saved; use"
+                + " data, such as an id, a record or a list")
+        void argument(Runnable task) {}
+
+        @Step
+        Page<Map<String, Optional<int[]>>> data(Stream<String> argumentsAreNotSaved) {
+            return null;
+        }
+    }
+
+    static class Threads {
+        private final List<Integer> amounts = List.of();
+        private ScheduledExecutorService executor;
+        private Bank bank;
+
+        interface Bank {
+            void charge();
+        }
+
+        class Worker extends Thread {
+            @Override
+            public void run() {
+                pay(1);
+            }
+        }
+
+        @Step
+        int pay(int amount) {
+            return amount;
+        }
+
+        private Stream<Integer> all() {
+            return amounts.parallelStream();
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by parallelStream, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
+        void parallel() throws Exception {
+            amounts.parallelStream().forEach(this::pay);
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by parallel, where it is not recorded; call"
+                + " it on the body's thread, or move the parallel work into one step")
+        void parallelAfterwards() throws Exception {
+            amounts.stream().map(this::pay).parallel().toList();
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by parallelStream, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
+        void streamOfAHelper() throws Exception {
+            all().forEach(this::pay);
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by submit, where it is not recorded; call"
+                + " it on the body's thread, or move the parallel work into one step")
+        void executor() throws Exception {
+            executor.submit(() -> pay(1));
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by schedule, where it is not recorded; call"
+                + " it on the body's thread, or move the parallel work into one step")
+        void scheduled() throws Exception {
+            executor.schedule(() -> pay(1), 1, TimeUnit.SECONDS);
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by invokeAll, where it is not recorded;"
+                + " call it on the body's thread, or move the parallel work into one step")
+        void listOfTasks() throws Exception {
+            executor.invokeAll(amounts.stream()
+                    .<Callable<Integer>>map(each -> () -> pay(each))
+                    .toList());
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by execute, where it is not recorded; call"
+                + " it on the body's thread, or move the parallel work into one step")
+        void anonymous() throws Exception {
+            ForkJoinPool.commonPool().execute(new Runnable() {
+                @Override
+                public void run() {
+                    pay(1);
+                }
+            });
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by supplyAsync, where it is not recorded;"
+                + " call it on the body's thread, or move the parallel work into one step")
+        void supplied() throws Exception {
+            CompletableFuture.supplyAsync(() -> pay(1));
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by thenApplyAsync, where it is not"
+                + " recorded; call it on the body's thread, or move the parallel work into one step")
+        void chained() throws Exception {
+            CompletableFuture.completedFuture(1).thenApplyAsync(this::pay);
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by start, where it is not recorded; call it"
+                + " on the body's thread, or move the parallel work into one step")
+        void thread() throws Exception {
+            new Thread(() -> pay(1)).start();
+        }
+
+        @Workflow
+        @Expect("error: @Workflow: calls the step pay on another thread by start, where it is not recorded; call it"
+                + " on the body's thread, or move the parallel work into one step")
+        void subclassOfThread() throws Exception {
+            new Worker().start();
+        }
+
+        @Workflow
+        @Expect("warning: @Workflow: calls charge on another thread by execute; if a step implements it, call it on"
+                + " the body's thread, or move the parallel work into one step")
+        void unknownImplementation() {
+            executor.execute(bank::charge);
+        }
+
+        @Workflow
+        void onlyComputesInParallel() {
+            pay(amounts.parallelStream().mapToInt(each -> 2 * each).sum());
+            pay(CompletableFuture.supplyAsync(() -> 1).join());
+            amounts.forEach(this::pay);
+            amounts.stream().map(this::pay).findFirst().ifPresent(this::pay);
+        }
+
+        @Workflow
+        @Step
+        void withinOneStep() {
+            amounts.parallelStream().forEach(this::pay);
+        }
+    }
+
+    static class Counter {
+        int total;
+
+        @Step
+        void add(int amount) {
+            increase(amount);
+        }
+
+        private void increase(int amount) {
+            total += amount;
+        }
+    }
+
+    static class Fields extends Counter {
+        private final List<String> holds = new ArrayList<>();
+        private final List<String> defaults = List.of();
+        private String lazy;
+
+        @Step
+        List<String> hold(long amount) {
+            holds.add(amount > 1L ? "many" + amount : defaults.get(0));
+            List<String> copy = new ArrayList<>(defaults);
+            copy.addAll(defaults);
+            copy.add(lazy());
+            return copy;
+        }
+
+        private String lazy() {
+            if (lazy == null) {
+                lazy = "value";
+            }
+            return lazy;
+        }
+
+        @Workflow
+        @Expect("warning: @Workflow: reads the field total, which the step add does not change in a replay; return"
+                + " the value from the step")
+        int assigned() {
+            add(1);
             return total;
+        }
+
+        @Workflow
+        @Expect("warning: @Workflow: reads the field holds, which the step hold does not change in a replay; return"
+                + " the value from the step")
+        int modified() {
+            hold(1);
+            return holds.size();
+        }
+
+        @Workflow
+        String readsNothingThatStepsChange() {
+            add(1);
+            total = 0;
+            holds.add("begun");
+            return hold(1) + defaults.get(0) + lazy();
+        }
+    }
+
+    static class Waits {
+        @Step
+        @Retry(delay = 1, delayUnit = ChronoUnit.MINUTES)
+        void slow(String item) {}
+
+        @Step
+        @Retry(maxRetries = 8, delay = 1000, backoff = Backoff.EXPONENTIAL)
+        void growing() {}
+
+        @Step
+        @Retry(maxRetries = 3, delay = 1000, backoff = Backoff.EXPONENTIAL)
+        void brief() {}
+
+        @Workflow
+        @Expect("warning: @Workflow: keeps its thread during the retry delays of slow; call it in the method"
+                + " itself, outside of lambdas, try-finally, catch (Throwable), resources and monitors")
+        void byReference(List<String> items) {
+            items.forEach(this::slow);
+        }
+
+        @Workflow
+        @Expect("warning: @Workflow: keeps its thread during the retry delays of growing; call it in the method"
+                + " itself, outside of lambdas, try-finally, catch (Throwable), resources and monitors")
+        void underFinally() {
+            slow("frees its thread");
+            try {
+                brief();
+                growing();
+            } finally {
+                brief();
+            }
+        }
+    }
+
+    @SuppressWarnings("serial")
+    static class Catches {
+        static class Opaque extends IOException {
+            final Socket socket;
+
+            Opaque(long attempt, Socket socket) {
+                super(attempt + " at port " + socket.getPort());
+                this.socket = socket;
+            }
+        }
+
+        static class Tolerant extends RuntimeException {
+            Tolerant(Socket socket) {
+                super(socket == null ? "" : socket.toString());
+            }
+        }
+
+        static class Saved extends RuntimeException {
+            final List<String> items;
+
+            Saved(List<String> items) {
+                super(items.get(0));
+                this.items = items;
+            }
+        }
+
+        static class Second extends RuntimeException {
+            Second(Socket socket) {
+                this(socket.toString());
+            }
+
+            private Second(String message) {
+                super(message.trim());
+            }
+        }
+
+        @Step
+        void call() throws Opaque, Tolerant, Saved, Second {}
+
+        @Workflow
+        @Expect("warning: @Workflow: will not catch Opaque from the step call, because its constructors need values"
+                + " that are not recorded; catch it inside the step, or catch StepFailedException")
+        boolean missed() throws Exception {
+            try {
+                call();
+                return true;
+            } catch (Opaque failure) {
+                return false;
+            }
+        }
+
+        @Workflow
+        @Expect("warning: @Workflow: will not catch Opaque from the step call, because its constructors need values"
+                + " that are not recorded; catch it inside the step, or catch StepFailedException")
+        boolean missedBySuperclass() throws Exception {
+            try {
+                call();
+                return true;
+            } catch (IOException failure) {
+                return false;
+            }
+        }
+
+        @Workflow
+        boolean rebuilt() throws Exception {
+            try {
+                call();
+                return true;
+            } catch (Tolerant | Saved | Second failure) {
+                return false;
+            }
+        }
+
+        @Workflow
+        boolean catchesAll() throws Exception {
+            try {
+                call();
+                return true;
+            } catch (Exception failure) {
+                return false;
+            }
         }
     }
 }

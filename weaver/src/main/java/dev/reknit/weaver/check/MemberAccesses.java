@@ -1,0 +1,217 @@
+package dev.reknit.weaver.check;
+
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.StackEffects;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import net.bytebuddy.jar.asm.Handle;
+import net.bytebuddy.jar.asm.Label;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import net.bytebuddy.utility.OpenedClassReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the field accesses and calls of a method in order, with their receivers. It follows only the height of the
+ * operand stack, so it knows a receiver that comes straight from a field or a variable.
+ */
+final class MemberAccesses extends MethodVisitor {
+    private final List<Access> accesses = new ArrayList<>();
+    private final NavigableMap<Integer, Object> origins = new TreeMap<>();
+    private final Map<Label, Integer> heights = new HashMap<>();
+    private final Set<Label> passed = new HashSet<>();
+    private final List<Handler> handlers = new ArrayList<>();
+    private int height;
+
+    /** One instruction that names a member. A lambda or method reference has the opcode {@code INVOKEDYNAMIC}. */
+    static final class Access {
+        final int opcode;
+        final Use use;
+
+        /** The exceptions that handlers around it catch, without finally blocks. */
+        final List<String> caught = new ArrayList<>();
+
+        /** The {@code Access} or the number of the variable that gave its first operand, usually the receiver. */
+        @Nullable
+        Object origin;
+
+        /** Whether no branch comes before it. */
+        boolean unconditional;
+
+        boolean resultUsed;
+
+        /** The following access of the same method. */
+        @Nullable
+        Access next;
+
+        private Access(int opcode, Use use) {
+            this.opcode = opcode;
+            this.use = use;
+        }
+
+        boolean isLambda() {
+            return opcode == Opcodes.INVOKEDYNAMIC;
+        }
+
+        boolean isWrite() {
+            return opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
+        }
+    }
+
+    private record Handler(Label start, Label end, String type) {}
+
+    private MemberAccesses() {
+        super(OpenedClassReader.ASM_API);
+    }
+
+    /** Returns the accesses of each method of a class, by name and descriptor. */
+    static Map<String, List<Access>> of(String type, ClassIndex index) {
+        Map<String, List<Access>> methods = new HashMap<>();
+        CodeUses.read(index, type, member -> {
+            MemberAccesses visitor = new MemberAccesses();
+            methods.put(member, visitor.accesses);
+            return visitor;
+        });
+        return methods;
+    }
+
+    private void add(int opcode, Use use, int taken, int left) {
+        Access access = new Access(opcode, use);
+        access.origin = origins.get(height - taken);
+        access.unconditional = heights.isEmpty();
+        access.resultUsed = left > 0;
+        for (Handler each : handlers) {
+            if (passed.contains(each.start) && !passed.contains(each.end)) {
+                access.caught.add(each.type);
+            }
+        }
+        if (!accesses.isEmpty()) {
+            accesses.get(accesses.size() - 1).next = access;
+        }
+        accesses.add(access);
+        move(taken, left);
+        if (left > 0) {
+            origins.put(height - left, access);
+        }
+    }
+
+    private void move(int taken, int left) {
+        origins.tailMap(height - taken).clear();
+        height += left - taken;
+    }
+
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+        int size = Type.getType(descriptor).getSize();
+        int read = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC ? size : 0;
+        add(opcode, new Use(true, owner, name, descriptor), size - read + (opcode >= Opcodes.GETFIELD ? 1 : 0), read);
+    }
+
+    @Override
+    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+        int sizes = Type.getArgumentsAndReturnSizes(descriptor);
+        int taken = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
+        add(opcode, new Use(false, owner, name, descriptor), taken, sizes & 3);
+    }
+
+    @Override
+    public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+        int sizes = Type.getArgumentsAndReturnSizes(descriptor);
+        if (bootstrap.getOwner().endsWith("/LambdaMetafactory") && arguments[1] instanceof Handle body) {
+            add(
+                    Opcodes.INVOKEDYNAMIC,
+                    new Use(false, body.getOwner(), body.getName(), body.getDesc()),
+                    (sizes >> 2) - 1,
+                    1);
+        } else {
+            move((sizes >> 2) - 1, sizes & 3);
+        }
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+        if (opcode == Opcodes.POP || opcode == Opcodes.POP2) {
+            int size = opcode == Opcodes.POP ? 1 : 2;
+            if (origins.get(height - size) instanceof Access dropped) {
+                dropped.resultUsed = false;
+            }
+            move(size, 0);
+        } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
+            move(0, opcode < Opcodes.DUP2 ? 1 : 2);
+        } else {
+            move(StackEffects.taken(opcode), StackEffects.left(opcode));
+        }
+    }
+
+    @Override
+    public void visitVarInsn(int opcode, int variable) {
+        switch (opcode) {
+            case Opcodes.ALOAD -> origins.put(height++, variable);
+            case Opcodes.ILOAD, Opcodes.FLOAD -> move(0, 1);
+            case Opcodes.LLOAD, Opcodes.DLOAD -> move(0, 2);
+            case Opcodes.LSTORE, Opcodes.DSTORE -> move(2, 0);
+            default -> move(1, 0);
+        }
+    }
+
+    @Override
+    public void visitIntInsn(int opcode, int operand) {
+        move(opcode == Opcodes.NEWARRAY ? 1 : 0, 1);
+    }
+
+    @Override
+    public void visitLdcInsn(Object value) {
+        move(0, value instanceof Long || value instanceof Double ? 2 : 1);
+    }
+
+    @Override
+    public void visitTypeInsn(int opcode, String type) {
+        move(0, opcode == Opcodes.NEW ? 1 : 0);
+    }
+
+    @Override
+    public void visitMultiANewArrayInsn(String descriptor, int dimensions) {
+        move(dimensions, 1);
+    }
+
+    @Override
+    public void visitJumpInsn(int opcode, Label target) {
+        move(opcode == Opcodes.GOTO ? 0 : opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE ? 2 : 1, 0);
+        heights.put(target, height);
+    }
+
+    @Override
+    public void visitTableSwitchInsn(int min, int max, Label otherwise, Label... cases) {
+        visitLookupSwitchInsn(otherwise, new int[0], cases);
+    }
+
+    @Override
+    public void visitLookupSwitchInsn(Label otherwise, int[] keys, Label[] cases) {
+        visitJumpInsn(Opcodes.IFEQ, otherwise);
+        Stream.of(cases).forEach(each -> heights.put(each, height));
+    }
+
+    @Override
+    public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
+        heights.put(handler, 1);
+        if (type != null) {
+            handlers.add(new Handler(start, end, type));
+        }
+    }
+
+    @Override
+    public void visitLabel(Label label) {
+        passed.add(label);
+        move(height - heights.getOrDefault(label, height), 0);
+    }
+}
