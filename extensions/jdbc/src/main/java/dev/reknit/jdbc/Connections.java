@@ -190,10 +190,12 @@ final class Connections implements AutoCloseable {
                 discarded.addAll(idle);
                 idle.clear();
             }
-            if (!healthy || !keep(session)) {
+            if (healthy && keep(session)) {
+                changed.signal();
+            } else {
                 discarded.add(session);
+                changed.signalAll();
             }
-            changed.signalAll();
         } finally {
             lock.unlock();
         }
