@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What a repair takes from each object, as far as what can be read of the store tells. */
@@ -36,11 +37,13 @@ final class Losses {
     /** The positions of the tombstones that the repair discards. */
     private final Map<Identity, Long> removals = new TreeMap<>(Identity.ORDER);
 
-    Losses(StoreView store, Holdings holdings, Verification found, Repair.Plan plan) {
+    /** {@code pending} has the removals of an interrupted repair. */
+    Losses(StoreView store, Holdings holdings, Verification found, Repair.Plan plan, Map<Identity, Long> pending) {
         this.plan = plan;
         this.holdings = holdings;
         found.snapshots().stream().map(Snapshot::number).forEach(whole::add);
         store.readAll(this::note);
+        pending.forEach((identity, position) -> removals.merge(identity, position, Math::max));
     }
 
     /** In sentences; empty if no object loses anything that is known. {@link PackRepair} covers damaged packs. */
@@ -51,7 +54,7 @@ final class Losses {
         Set<Identity> objects = new TreeSet<>(Identity.ORDER);
         objects.addAll(holdings.unpacked());
         objects.addAll(calls.keySet());
-        removed().forEach(objects::remove);
+        removed().keySet().forEach(objects::remove);
         return objects.stream()
                 .filter(each -> !holdings.isInDamagedBlock(each))
                 .map(each -> of(holdings.object(each)))
@@ -59,14 +62,18 @@ final class Losses {
                 .toList();
     }
 
-    /** Returns the objects that have to be removed again, because the repair discards their tombstones. */
-    List<Identity> removed() {
+    /** Returns the objects that have to be removed again, with the positions of their discarded tombstones. */
+    Map<Identity, Long> removed() {
         return removals.entrySet().stream()
-                .filter(each -> !isKept(births.getOrDefault(each.getKey(), 0L)))
+                .filter(each -> !isCreatedAfter(each.getKey(), each.getValue()))
                 .filter(each -> holdings.index().files().of(each.getKey()).stream()
                         .allMatch(file -> file.position() < each.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private boolean isCreatedAfter(Identity identity, long position) {
+        long birth = births.getOrDefault(identity, 0L);
+        return birth > position && isKept(birth);
     }
 
     private void note(long position, int type, ByteBuffer data) {

@@ -69,6 +69,16 @@ final class RepairCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints one JSON object; never prompts, and changes nothing without --yes.")
     private boolean json;
 
+    private final LogSettings log;
+
+    RepairCommand() {
+        this(LogSettings.DEFAULTS);
+    }
+
+    RepairCommand(LogSettings log) {
+        this.log = log;
+    }
+
     @Override
     public Integer call() throws IOException {
         StorePlace place = arguments.place();
@@ -79,39 +89,53 @@ final class RepairCommand implements Callable<Integer> {
         }
         GoodCopies.refuseReplica(place.pathIfAny());
         try (Folder folder = place.open()) {
-            if (backups != null) {
-                mend(folder, backups, out);
-            }
-            Findings before = Findings.of(folder, arguments.keys());
-            Verification found = before.verification();
-            Work work = before.isDamaged() ? plan(folder, found) : new Work(null, null, List.of(), List.of());
-            Repair.Plan plan = work.plan;
-            List<String> losses = work.losses;
-            if (!json) {
-                VerifyCommand.print(before, place, out);
-            }
-            if (!json && plan != null) {
-                print(found, plan, work, out);
-            }
-            boolean repairing = plan != null && (yes || !json && isWanted(out));
-            Repair.Report report = repairing ? repair(folder, work) : null;
-            boolean isWhole = report == null ? plan == null : !report.after().isDamaged();
-            Findings after = report == null ? before : Findings.of(folder, arguments.keys());
-            List<Identity> lost = isWhole ? after.lost() : List.of();
-            if (json) {
-                out.println(Json.of(asMap(found, plan, losses, report, lost)));
-            } else if (report != null) {
-                print(report, out);
-            }
-            if (!isWhole || lost.isEmpty() && after.missing().isEmpty()) {
-                return isWhole && after.gaps().isEmpty() ? 0 : Reknit.FOUND;
-            }
-            boolean isGivenUp = yes || !json && isWanted(after, out);
-            if (isGivenUp) {
-                giveUp(folder, lost);
-            }
-            return isGivenUp && after.gaps().isEmpty() ? 0 : Reknit.FOUND;
+            return repairStore(folder);
         }
+    }
+
+    /** Repairs the store in a locked folder, and returns the exit code. */
+    int repairStore(Folder locked) throws IOException {
+        PendingRemovals pending = new PendingRemovals(locked, settings());
+        Folder folder = pending.store();
+        PrintWriter out = spec.commandLine().getOut();
+        if (backups != null) {
+            mend(folder, backups, out);
+        }
+        Findings before = Findings.of(folder, arguments.keys());
+        Verification found = before.verification();
+        boolean isInterrupted = pending.exist();
+        Work work = before.isDamaged() || isInterrupted
+                ? plan(folder, found, pending)
+                : new Work(null, null, List.of(), Map.of());
+        Repair.Plan plan = work.plan;
+        List<String> losses = work.losses;
+        if (!json && isInterrupted) {
+            out.println("An earlier repair was interrupted. The store does not open until it is finished.");
+        }
+        if (!json && (before.isDamaged() || !isInterrupted)) {
+            VerifyCommand.print(before, arguments.place(), out);
+        }
+        if (!json && plan != null) {
+            print(found, plan, work, out);
+        }
+        boolean repairing = plan != null && (yes || !json && isWanted(out));
+        Repair.Report report = repairing ? repair(folder, work, pending) : null;
+        boolean isWhole = report == null ? plan == null : !report.after().isDamaged();
+        Findings after = report == null ? before : Findings.of(folder, arguments.keys());
+        List<Identity> lost = isWhole ? after.lost() : List.of();
+        if (json) {
+            out.println(Json.of(asMap(found, plan, losses, report, lost)));
+        } else if (report != null) {
+            print(report, out);
+        }
+        if (!isWhole || lost.isEmpty() && after.missing().isEmpty()) {
+            return isWhole && after.gaps().isEmpty() ? 0 : Reknit.FOUND;
+        }
+        boolean isGivenUp = yes || !json && isWanted(after, out);
+        if (isGivenUp) {
+            giveUp(folder, lost);
+        }
+        return isGivenUp && after.gaps().isEmpty() ? 0 : Reknit.FOUND;
     }
 
     private int repairedBackups(BackupTarget folder, PrintWriter out) {
@@ -158,7 +182,7 @@ final class RepairCommand implements Callable<Integer> {
     }
 
     private FolderStoreSettings settings() {
-        return new FolderStoreSettings(LogSettings.DEFAULTS, arguments.keys(), false);
+        return new FolderStoreSettings(log, arguments.keys(), false);
     }
 
     /**
@@ -169,11 +193,12 @@ final class RepairCommand implements Callable<Integer> {
      * @param removed the objects whose tombstones are in a discarded part of the journal
      */
     private record Work(
-            Repair.@Nullable Plan plan, @Nullable PackRepair packs, List<String> losses, List<Identity> removed) {}
+            Repair.@Nullable Plan plan, @Nullable PackRepair packs, List<String> losses, Map<Identity, Long> removed) {}
 
     /** An encrypted journal can be repaired, but not read, without its keys. */
-    private Work plan(Folder folder, Verification found) {
-        Repair.Plan plan = found.isDamaged() ? Repair.plan(folder, found) : null;
+    private Work plan(Folder folder, Verification found, PendingRemovals pending) throws IOException {
+        Map<Identity, Long> removals = pending.read();
+        Repair.Plan plan = found.isDamaged() || pending.exist() ? Repair.plan(folder, found) : null;
         try (StoreView view = StoreView.of(folder, new GivenKeys(arguments.keys()))) {
             Holdings holdings = Holdings.of(view);
             PackRepair packs = PackSalvage.isNeeded(holdings.index(), found.snapshots())
@@ -181,30 +206,37 @@ final class RepairCommand implements Callable<Integer> {
                     : null;
             plan = packs == null ? plan : packs.plan(folder, found);
             if (plan == null) {
-                return new Work(null, null, List.of(), List.of());
+                return new Work(null, null, List.of(), Map.of());
             }
-            Losses losses = new Losses(view, holdings, found, plan);
+            Losses losses = new Losses(view, holdings, found, plan, removals);
             List<String> sentences = new ArrayList<>(packs == null ? List.of() : packs.losses());
             sentences.addAll(losses.sentences());
             return new Work(plan, packs, sentences, losses.removed());
         } catch (CannotException noKeys) {
+            if (!removals.isEmpty()) {
+                throw noKeys;
+            }
             String remedy = " without the keys: --key-file FILE or --key-variable NAME";
             if (found.flaws().stream().anyMatch(each -> each.file().endsWith(".snapshot"))) {
                 throw new CannotException(
                         "Nothing was changed: a damaged file may be a pack of many objects, which cannot be salvaged"
                                 + remedy);
             }
-            return new Work(plan, null, List.of("the losses of each object cannot be determined" + remedy), List.of());
+            return new Work(plan, null, List.of("the losses of each object cannot be determined" + remedy), Map.of());
         }
     }
 
-    private Repair.Report repair(Folder folder, Work work) {
+    private Repair.Report repair(Folder folder, Work work, PendingRemovals pending) throws IOException {
+        if (!work.removed.isEmpty()) {
+            pending.add(work.removed);
+        }
         Repair.Report report = work.packs == null ? Repair.of(folder) : work.packs.run(folder, settings());
         if (!work.removed.isEmpty()) {
-            try (FolderStore store = FolderStore.open(ForwardingFolder.borrow(folder), settings())) {
-                LostObjects.remove(store, work.removed);
+            try (FolderStore store = FolderStore.open(folder, settings())) {
+                LostObjects.remove(store, List.copyOf(work.removed.keySet()));
             }
         }
+        pending.clear();
         return report;
     }
 

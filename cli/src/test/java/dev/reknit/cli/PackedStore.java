@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -87,9 +88,13 @@ final class PackedStore {
     }
 
     static void run(Path folder, FolderStoreSettings settings, Runnable application) {
+        run(() -> FolderStore.open(folder, settings), application);
+    }
+
+    static void run(Supplier<FolderStore> store, Runnable application) {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Environment.Binding ignored = environment.bind()) {
-            Stores.of(environment).bind("default", FolderStore.open(folder, settings));
+            Stores.of(environment).bind("default", store.get());
             application.run();
         } finally {
             Stores.of(environment).close();
@@ -107,7 +112,7 @@ final class PackedStore {
         return found;
     }
 
-    private static Map<String, Integer> load() {
+    static Map<String, Integer> load() {
         Map<String, Integer> found = new TreeMap<>();
         for (String each : Checkpoints.keys(Shop.class)) {
             Shop shop = new Shop(each);
