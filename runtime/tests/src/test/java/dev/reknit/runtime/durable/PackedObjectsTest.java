@@ -24,6 +24,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -299,5 +300,43 @@ class PackedObjectsTest {
 
         assertThat(loaded).containsExactly("logged", "packed");
         assertThat(List.of(sent.take(), sent.take())).containsExactlyInAnyOrder("to logged", "to packed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 70})
+    void passiveObjectsThatFailToLoad_areRetriedUntilTheyDeliver(int count) throws InterruptedException {
+        List<String> users =
+                IntStream.range(0, count).mapToObj(each -> "user" + each).toList();
+        Outbox.Handler<String> down = any -> {
+            throw new IOException("down");
+        };
+        users.forEach(each -> new Mailbox(each, down).send());
+        new Mailbox("zoe", down).send();
+        compact();
+        crash();
+
+        BlockingQueue<String> sent = new LinkedBlockingQueue<>();
+        AtomicBoolean ready = new AtomicBoolean();
+        List<String> loaded = new ArrayList<>();
+        Checkpoints.register(Mailbox.class, (String user) -> {
+            if (!ready.get() && !user.equals("zoe")) {
+                throw new IllegalStateException("not ready");
+            }
+            loaded.add(user);
+            return new Mailbox(user, sent::add);
+        });
+        time.advance(Duration.ofSeconds(12));
+        assertThat(loaded).containsExactly("zoe");
+        assertThat(sent.take()).isEqualTo("to zoe");
+        ready.set(true);
+        time.advance(Duration.ofSeconds(6));
+
+        assertThat(loaded).containsAll(users);
+        List<String> delivered = new ArrayList<>();
+        while (delivered.size() < count) {
+            delivered.add(sent.take().substring("to ".length()));
+        }
+        assertThat(delivered).containsExactlyInAnyOrderElementsOf(users);
+        assertThat(world.events(StoreCode.OUTBOX_NOT_LOADED)).hasSize(1);
     }
 }

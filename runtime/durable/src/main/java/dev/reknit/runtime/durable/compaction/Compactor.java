@@ -35,9 +35,6 @@ public final class Compactor {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
     private static final long MIN_LOG_BYTES = 1 << 10;
 
-    /** The index of so many changed objects takes about a tenth of the heap. */
-    private static final long MAX_CHANGED_OBJECTS = Runtime.getRuntime().maxMemory() >> 12;
-
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final DurableStore store;
@@ -46,6 +43,9 @@ public final class Compactor {
     private volatile @Nullable DirectAccess access;
     private volatile long maxLogBytes;
     private volatile boolean stopped;
+
+    /** The index of so many changed objects takes about a tenth of the heap. */
+    private volatile long maxChangedObjects = Runtime.getRuntime().maxMemory() >> 12;
 
     /** Only backups and shipping need the log before this position. */
     private volatile long neededFrom;
@@ -84,6 +84,11 @@ public final class Compactor {
         return access != null;
     }
 
+    /** Overrides the limit that follows from the size of the heap. For tests. */
+    public void maxChangedObjects(long max) {
+        maxChangedObjects = max;
+    }
+
     /** Notes that checkpoint files have replaced the log before a position. */
     public void replacedBefore(long position) {
         neededFrom = position;
@@ -101,20 +106,33 @@ public final class Compactor {
     /** Starts a compaction if the indexes take too much memory. */
     public void indexGrew() {
         if (isEnabled()
-                && (store.index().size() - indexed > MAX_CHANGED_OBJECTS
+                && (store.index().size() - indexed > maxChangedObjects
                         || store.checkpointIndex().objects() > 2 * fileOwners + Compaction.MAX_FILE_OWNERS)) {
             request();
         }
     }
 
-    /** Delays a thread that is about to add to the index, if compaction has fallen behind. */
-    public void throttle() {
+    /**
+     * Delays a thread that is about to add to the index, if compaction has fallen behind. Within a call, it waits when
+     * that has ended, because compaction may need the call's locks.
+     *
+     * @param call the undo log of the thread's outermost call; null if there is none
+     */
+    public void throttle(@Nullable UndoLog call) {
         indexGrew();
-        if (store.index().size() - indexed > 2 * MAX_CHANGED_OBJECTS
-                && !NestedRecoveries.isActive()
-                && UndoLog.current() == null) {
-            awaitRunning();
+        if (!isBehind() || NestedRecoveries.isActive()) {
+            return;
         }
+        if (call == null) {
+            awaitRunning();
+        } else {
+            // Queued twice, to follow the tasks that the rest of the call adds, which may release locks.
+            call.afterwards(() -> call.afterwards(() -> throttle(null)));
+        }
+    }
+
+    private boolean isBehind() {
+        return store.index().size() - indexed > 2 * maxChangedObjects;
     }
 
     private void request() {
@@ -179,8 +197,8 @@ public final class Compactor {
         Packs before = store.contents().leases().current();
         Map<Long, Identity> names = new HashMap<>(before.names(store.store()));
         if (names.values().removeAll(identities) || identities.stream().anyMatch(each -> before.entry(each) != null)) {
-            Snapshot written = store.store()
-                    .writeSnapshot(before.position(), output -> before.rewrite(output, identities, names, null));
+            Snapshot written =
+                    store.store().writeSnapshot(before.position(), output -> before.rewrite(output, identities, names));
             install(new Packs(List.of(store.contents().open(written)), before.position()));
         }
     }

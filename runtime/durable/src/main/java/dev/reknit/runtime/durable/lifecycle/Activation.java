@@ -21,6 +21,7 @@ final class Activation {
     private final Thread thread = Thread.currentThread();
     private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable Object winner;
+    private @Nullable UndoLog callerLog;
 
     /** Creates one for the calling thread. {@link ObjectOrigin} explains provisional objects. */
     Activation(Identity identity, boolean replacesProvisional, boolean movable) {
@@ -41,6 +42,12 @@ final class Activation {
         return current != null && current.movable;
     }
 
+    /** Returns the undo log of this thread's outermost call, which {@link #run} hides; null if there is none. */
+    static @Nullable UndoLog outermostLog() {
+        Activation current = CURRENT.get();
+        return current != null && current.callerLog != null ? current.callerLog : UndoLog.current();
+    }
+
     boolean replacesProvisional() {
         return replacesProvisional;
     }
@@ -56,6 +63,7 @@ final class Activation {
      */
     Object run(Supplier<?> construction) {
         Activation outer = CURRENT.get();
+        callerLog = outermostLog();
         CURRENT.set(this);
         try {
             AtomicReference<@Nullable Object> constructed = new AtomicReference<>();

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -262,6 +263,17 @@ public record DurableClass(
     List<Identity> identities(@Nullable String text) {
         return Stream.concat(Stream.of(name), formerNames.stream())
                 .map(each -> new Identity(each, text))
+                .toList();
+    }
+
+    /** Merges the pages of the present and former names into the first keys after one. */
+    List<String> page(@Nullable String after, int limit, Function<Identity, List<String>> keysAfter) {
+        return identities(after).stream()
+                .map(keysAfter)
+                .flatMap(List::stream)
+                .sorted()
+                .distinct()
+                .limit(limit)
                 .toList();
     }
 

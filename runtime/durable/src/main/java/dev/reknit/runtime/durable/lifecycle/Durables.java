@@ -189,7 +189,7 @@ public final class Durables {
             boolean made,
             @Nullable ReplicaSet replicas,
             DurableStore store) {
-        store.compactor().throttle();
+        store.compactor().throttle(Activation.outermostLog());
         DurableObject durable = new DurableObject(self, type, identity, store, made);
         durable.lock().lock(); // First, so that a thread which finds the claim can wait for the recovery.
         try {
@@ -355,10 +355,7 @@ public final class Durables {
             return all.keys(type, after, limit);
         }
         StoreIndex index = ownStore(type).contents();
-        return StoreIndex.keys(
-                type.identities(after),
-                limit,
-                from -> index.after(from, limit, each -> each.name().equals(from.name())));
+        return type.page(after, limit, from -> index.keysAfter(from, limit));
     }
 
     /** Returns whether the store has a state of an object. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the passive objects of one class that have outbox messages, such as those of a process that has crashed.
- * Loading starts their delivery. Its rounds follow each other.
+ * Loading starts their delivery; a failed load is retried after a pause. Its rounds follow each other.
  */
 final class OutboxSweep {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -34,6 +34,12 @@ final class OutboxSweep {
     private final Function<String, @Nullable Object> load;
     private final List<DurableObject> delivering = new ArrayList<>();
     private @Nullable String after;
+
+    /** The keys that failed to load in this pass, up to a page. */
+    private final List<String> failed = new ArrayList<>();
+
+    /** The keys for the next pass; empty if it searches the store. */
+    private List<String> retries = List.of();
 
     /** Guarded by this. */
     private @Nullable Cancellable timer;
@@ -85,11 +91,15 @@ final class OutboxSweep {
             delivering.removeIf(this::isDone);
             if (delivering.size() < MAX_DELIVERING) {
                 boolean hasOtherWriters = source.hasOtherWriters();
-                List<String> keys = source.undelivered(type, after, PAGE);
+                List<String> keys = retries.isEmpty() ? source.undelivered(type, after, PAGE) : retries;
                 keys.forEach(this::load);
                 more = keys.size() == PAGE;
                 after = more ? keys.get(PAGE - 1) : null;
-                repeats = more || hasOtherWriters;
+                repeats = more || hasOtherWriters || !failed.isEmpty();
+                if (!more) {
+                    retries = hasOtherWriters || failed.size() == PAGE ? List.of() : List.copyOf(failed);
+                    failed.clear();
+                }
             }
         } catch (StoreException unavailable) {
             // The store reports its outage.
@@ -115,11 +125,18 @@ final class OutboxSweep {
                 delivering.add(Objects.requireNonNull(DurableObject.of(object)));
             }
         } catch (StoreLockedException takenMeanwhile) {
-            // Its holder delivers the messages.
+            retryLater(key); // Unless its holder delivers the messages.
         } catch (RuntimeException failure) {
+            retryLater(key);
             if (reported.add(failure.getClass())) {
                 environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(source, new Identity(type.name(), key), failure));
             }
+        }
+    }
+
+    private void retryLater(String key) {
+        if (failed.size() < PAGE) {
+            failed.add(key);
         }
     }
 }

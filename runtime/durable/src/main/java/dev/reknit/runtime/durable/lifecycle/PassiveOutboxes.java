@@ -10,8 +10,7 @@ record PassiveOutboxes(DurableStore store) implements OutboxSweep.Source {
         store.store().checkAvailable();
         return store.store().isStandby()
                 ? List.of()
-                : StoreIndex.keys(
-                        type.identities(after), limit, from -> store.contents().withMessages(from, limit));
+                : type.page(after, limit, from -> store.contents().withMessages(from, limit));
     }
 
     @Override

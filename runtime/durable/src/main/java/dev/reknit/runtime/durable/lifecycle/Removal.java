@@ -28,7 +28,7 @@ final class Removal {
     /** Returns whether the object existed, once its removal is durable. */
     boolean run() {
         store.store().checkAvailable();
-        store.compactor().throttle();
+        store.compactor().throttle(Activation.outermostLog());
         List<DurableObject> live = store.claims().keep(identities);
         existed = !live.isEmpty();
         CompletableFuture<@Nullable Void> withFiles = null;

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -287,30 +286,16 @@ public final class SharedObjects implements Viewed, OutboxSweep.Source {
     }
 
     boolean exists(DurableClass type, Identity identity) {
-        return names(type).anyMatch(each -> store.contains(member(identity.named(each))));
+        return type.identities(identity.key()).stream().anyMatch(each -> store.contains(member(each)));
     }
 
     List<String> keys(DurableClass type, @Nullable String after, int limit) {
-        return page(type, each -> store.keys(each, after, limit), limit);
+        return type.page(after, limit, from -> store.keys(from.name(), after, limit));
     }
 
     @Override
     public List<String> undelivered(DurableClass type, @Nullable String after, int limit) {
-        return page(type, each -> store.undelivered(each, after, limit), limit);
-    }
-
-    private static List<String> page(DurableClass type, Function<String, List<String>> byName, int limit) {
-        return names(type)
-                .map(byName)
-                .flatMap(List::stream)
-                .sorted()
-                .distinct()
-                .limit(limit)
-                .toList();
-    }
-
-    private static Stream<String> names(DurableClass type) {
-        return Stream.concat(Stream.of(type.name()), type.formerNames().stream());
+        return type.page(after, limit, from -> store.undelivered(from.name(), after, limit));
     }
 
     @Override

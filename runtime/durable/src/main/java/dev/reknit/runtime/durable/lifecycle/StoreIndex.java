@@ -212,14 +212,22 @@ public final class StoreIndex {
         }
     }
 
-    /** Returns the first objects of the same name after one that may have pending outbox messages. */
-    List<Identity> withMessages(Identity previous, int limit) {
+    /** Returns the keys of the first saved objects of the same name after one. */
+    List<String> keysAfter(Identity previous, int limit) {
+        return after(previous, limit, each -> each.name().equals(previous.name())).stream()
+                .map(each -> Objects.requireNonNull(each.key()))
+                .toList();
+    }
+
+    /** Returns the keys of the first objects of the same name after one that may have pending outbox messages. */
+    List<String> withMessages(Identity previous, int limit) {
         try (PackLeases.Lease lease = leases.acquire()) {
             NavigableSet<Identity> found = outsidePacks(previous, limit);
             found.addAll(lease.packs().withMessages(previous, limit));
             return found.tailSet(previous, false).stream()
                     .takeWhile(each -> each.name().equals(previous.name()))
                     .limit(limit)
+                    .map(each -> Objects.requireNonNull(each.key()))
                     .toList();
         }
     }
@@ -230,18 +238,6 @@ public final class StoreIndex {
         found.addAll(files.owners());
         found.addAll(directory.all().keySet());
         return found;
-    }
-
-    /** Merges the pages of the present and former names of a class into one page of keys. */
-    static List<String> keys(List<Identity> previous, int limit, Function<Identity, List<Identity>> pages) {
-        return previous.stream()
-                .map(pages)
-                .flatMap(List::stream)
-                .map(each -> Objects.requireNonNull(each.key()))
-                .sorted()
-                .distinct()
-                .limit(limit)
-                .toList();
     }
 
     /** Returns the names of the classes that have saved objects. */

@@ -102,15 +102,11 @@ public record Packs(List<Pack> all, long position) {
         return names;
     }
 
-    /** Writes all entries, except for some, as one pack; {@code skipped} is as for a {@link PackCursor}. */
-    public void rewrite(
-            SnapshotOutput output,
-            Set<Identity> except,
-            Map<Long, Identity> names,
-            @Nullable Consumer<String> skipped) {
+    /** Writes all entries, except for some, as one pack. */
+    public void rewrite(SnapshotOutput output, Set<Identity> except, Map<Long, Identity> names) {
         PackWriter writer = new PackWriter(
                 output, List.of(), all.stream().mapToLong(Pack::entries).sum());
-        PackCursor cursor = new PackCursor(all, skipped);
+        PackCursor cursor = new PackCursor(all);
         for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
             if (!except.contains(each.identity())) {
                 writer.add(each);

@@ -20,7 +20,7 @@ final class LinkIndex {
     private final int[] counts;
 
     LinkIndex(@Nullable Link<?, ?> first, int size) {
-        slots = new @Nullable Link<?, ?>[Math.multiplyExact(2, size + RUN)];
+        slots = new Link<?, ?>[Math.multiplyExact(2, size + RUN)];
         counts = new int[slots.length + 1];
         int slot = size / RUN;
         for (Link<?, ?> each = first; each != null; each = each.after) {
