@@ -78,6 +78,9 @@ class FolderWorkflowTest extends WorkflowSuite {
         assertThatThrownBy(() -> shelf.label(1, Pattern.compile("b"))).hasMessageContaining("other arguments");
         shelf.label(2, Map.entry("a", 1));
         assertThatThrownBy(() -> shelf.label(2, Map.entry("a", 2))).hasMessageContaining("other arguments");
+        shelf.label(3, new Random(1));
+        shelf.label(3, new Random(1));
+        assertThatThrownBy(() -> shelf.label(3, new Random(2))).hasMessageContaining("other arguments");
     }
 
     @Test

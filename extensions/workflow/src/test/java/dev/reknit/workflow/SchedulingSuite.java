@@ -11,6 +11,8 @@ import dev.reknit.workflow.internal.WorkflowCode;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +46,33 @@ public abstract class SchedulingSuite extends StoreFixture {
         advance(Duration.ofHours(1));
         sleepers.forEach(each -> each.await(PATIENCE));
         assertThat(script.calls).hasSize(MANY).containsOnly("finally");
+    }
+
+    @Test
+    public void runThatWaitsWithALock_continuesWhileAllOtherThreadsNeedIt() throws Exception {
+        ReentrantLock lock = new ReentrantLock();
+        AtomicBoolean first = new AtomicBoolean(true);
+        script.code = () -> {
+            lock.lock();
+            try {
+                if (first.getAndSet(false)) {
+                    Workflows.sleep(Duration.ofHours(1));
+                }
+                return "unlocked";
+            } finally {
+                lock.unlock();
+            }
+        };
+        registration.resume();
+        List<WorkflowRun> runs = IntStream.range(0, MANY)
+                .mapToObj(i -> Workflows.start(() -> script.run("k" + i, 1)))
+                .toList();
+        until(() -> lock.getQueueLength() == 32);
+        awaitSleepers(1);
+
+        advance(Duration.ofHours(1));
+
+        assertThat(runs).map(each -> each.await(PATIENCE)).containsOnly("unlocked");
     }
 
     @Test

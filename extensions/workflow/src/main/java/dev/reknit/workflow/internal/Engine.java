@@ -71,7 +71,7 @@ final class Engine {
 
     private Thread thread(String role, Runnable task) {
         return Daemons.create("reknit-workflow-" + role, () -> {
-            Environment.Binding binding = environment == Environment.system() ? () -> {} : environment.bind();
+            Environment.Binding binding = Engines.bind(environment);
             try (binding) {
                 task.run();
             }

@@ -47,6 +47,11 @@ public final class Engines {
         return Environment.current().part(Engines.class, Engines::new);
     }
 
+    /** Gives a background thread its environment. Binding the system's would only disable the fast paths. */
+    static Environment.Binding bind(Environment environment) {
+        return environment == Environment.system() ? () -> {} : environment.bind();
+    }
+
     /** A test with its own environment also reaches the workflows that a container serves. */
     private static Map<String, Engine> visible() {
         Map<String, Engine> own = current().engines;
@@ -95,13 +100,8 @@ public final class Engines {
 
     private static Stream<Method> workflows(Class<?> type) {
 
-        Stream<Method> declared = Stream.<Class<?>>iterate(
-                        type, each -> each != null && each != Object.class, Class::getSuperclass)
-                .flatMap(each -> Stream.of(each.getDeclaredMethods()));
-        return Stream.concat(declared, Stream.of(type.getMethods()).filter(Method::isDefault))
-                .filter(each -> !each.isSynthetic()
-                        && !Modifier.isAbstract(each.getModifiers())
-                        && !each.getName().startsWith("reknit$"))
+        return Overrides.methods(type)
+                .filter(each -> !Modifier.isAbstract(each.getModifiers()))
                 .filter(each -> Declared.of(each).annotation(Workflow.class) != null)
                 .filter(each -> Overrides.target(each, type).equals(each));
     }

@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.StateTypes;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Deque;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +46,13 @@ record Fingerprint(long value, int classes, int fields) {
     };
 
     static Fingerprint of(@Nullable Object[] arguments) {
-        Walk walk = new Walk();
+        Walk walk = new Walk(any -> 0);
         return new Fingerprint(walk.hash(arguments, 0), walk.classes.keySet().hashCode(), walk.classes.hashCode());
+    }
+
+    /** Hashes decoded arguments within one process. All are data, so those without visible parts count by encoding. */
+    static long ofDecoded(@Nullable Object[] arguments, Values values) {
+        return new Walk(each -> text(new String(values.encode(each), StandardCharsets.ISO_8859_1))).hash(arguments, 0);
     }
 
     /** Compares with the fingerprint at the start of a payload, unless the classes have changed their fields. */
@@ -78,6 +85,12 @@ record Fingerprint(long value, int classes, int fields) {
 
         /** By depth, so that the hash of a cycle does not depend on where it was entered first. */
         private final Map<Object, long[]> known = new IdentityHashMap<>();
+
+        private final ToLongFunction<Object> opaque;
+
+        Walk(ToLongFunction<Object> opaque) {
+            this.opaque = opaque;
+        }
 
         long hash(@Nullable Object value, int depth) {
             if (value == null || depth == MAX_DEPTH) {
@@ -141,7 +154,7 @@ record Fingerprint(long value, int classes, int fields) {
             }
             return type.isRecord() || (value instanceof Saveable && !type.isAnnotationPresent(Checkpointed.class))
                     ? ofFields(value, depth)
-                    : 0;
+                    : opaque.applyAsLong(value);
         }
 
         private static <T> List<@Nullable Object> parts(StateCodec<T> codec, Object value) {

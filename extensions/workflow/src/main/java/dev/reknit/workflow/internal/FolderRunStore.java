@@ -101,7 +101,7 @@ public final class FolderRunStore implements RunStore {
         }
         try {
             return IoThread.await(IoThread.begin(() -> {
-                Environment.Binding binding = environment == Environment.system() ? () -> {} : environment.bind();
+                Environment.Binding binding = Engines.bind(environment);
                 try (binding) {
                     return read(shard, work);
                 }
@@ -298,7 +298,8 @@ public final class FolderRunStore implements RunStore {
         StartSlot.Start staged = starts.find(id(run));
         return staged != null
                 ? staged.entry().toRecord()
-                : history(run).stream().findFirst().orElse(null);
+                : read(shard(run.key()), shard -> Optional.ofNullable(shard.start(run)))
+                        .orElse(null);
     }
 
     @Override

@@ -10,11 +10,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Finds steps and undo methods in a class hierarchy. An override inherits {@link Step} only if its class is woven. */
 final class Overrides {
+    private static final ClassValue<Map<Method, Method>> TARGETS = new ClassValue<>() {
+        @Override
+        protected Map<Method, Method> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
+
     private Overrides() {}
 
     /** Refuses a class that replaces an inherited step by a plain method, which each replay would repeat. */
@@ -30,7 +39,7 @@ final class Overrides {
 
     /** Returns the method that a call of a step reaches in a class. Refuses an override that is not a step. */
     static Method resolve(Method step, Class<?> type) {
-        Method target = target(step, type);
+        Method target = TARGETS.get(type).computeIfAbsent(step, any -> target(step, type));
         if (!target.equals(step) && !(isStep(target) && Declared.of(target).isWoven())) {
             throw new RefusedCallException(target + " overrides a step or undo method, but is not woven as a @Step,"
                     + " so it would not be recorded. Weave its class with Reknit's build plugin or agent");
@@ -86,7 +95,8 @@ final class Overrides {
         return first.getDeclaringClass().isAssignableFrom(later.getDeclaringClass()) ? later : first;
     }
 
-    private static Stream<Method> methods(Class<?> type) {
+    /** Returns the methods that the source of a class and of its supertypes declares. */
+    static Stream<Method> methods(Class<?> type) {
         return supertypes(type)
                 .distinct()
                 .filter(each -> !GeneratedClasses.isContainerMade(each.getName(), each.isSynthetic()))

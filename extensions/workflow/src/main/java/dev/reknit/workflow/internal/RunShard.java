@@ -98,6 +98,12 @@ final class RunShard implements StoreChoice {
         return session.equals(owners.get(run.id()));
     }
 
+    @Nullable
+    StoredRecord start(StoredRun run) {
+        List<Entry> entries = records.getOrDefault(run.id(), List.of());
+        return entries.isEmpty() ? null : entries.get(0).toRecord();
+    }
+
     List<StoredRecord> history(StoredRun run) {
         return records.getOrDefault(run.id(), List.of()).stream()
                 .map(Entry::toRecord)

@@ -61,7 +61,8 @@ final class Served {
             }
             StoredRecord earlier = engine.store.start(run);
             if (earlier != null) { // Otherwise it was purged just now.
-                if (!Fingerprint.of(arguments(earlier.payload())).equals(Fingerprint.of(copy))) {
+                if (Fingerprint.ofDecoded(arguments(earlier.payload()), operation.values)
+                        != Fingerprint.ofDecoded(copy, operation.values)) {
                     throw new RefusedCallException("The run " + key + " of " + run.name()
                             + " exists with other arguments. Repeat the same call, or use a new key");
                 }

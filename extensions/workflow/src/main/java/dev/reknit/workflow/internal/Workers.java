@@ -2,7 +2,6 @@ package dev.reknit.workflow.internal;
 
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -10,8 +9,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that execute runs in the background. A run needs one of {@value #SLOTS} slots to execute. While it waits
- * on its thread, it lends the slot to another run. Thread-safe.
+ * The threads that execute runs in the background. New runs begin while fewer than {@value #SLOTS} are active. A run that
+ * waits on its thread is not active. It continues without a free slot, because it may hold a lock that the active runs
+ * need. Thread-safe.
  */
 final class Workers {
     private static final int SLOTS = 32;
@@ -22,12 +22,12 @@ final class Workers {
     /** The pool in which this thread has a slot. */
     private static final ThreadLocal<@Nullable Workers> CURRENT = new ThreadLocal<>();
 
-    private final Semaphore slots = new Semaphore(SLOTS, true);
     private final ThreadPoolExecutor threads;
     private final Runnable onFreeSlot;
+    private int active;
     private int waiting;
 
-    /** A wait in progress. Closing it takes a slot again. */
+    /** A wait in progress. Closing it makes the run active again. */
     interface Wait extends AutoCloseable {
         @Override
         void close();
@@ -40,16 +40,16 @@ final class Workers {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** Asks for as many tasks as there are free slots, and executes them. Runs whose wait has ended go first. */
+    /** Asks for as many tasks as there are free slots, and executes them.  */
     void fill(IntFunction<List<Runnable>> tasks) {
-        int free = slots.hasQueuedThreads() ? 0 : slots.drainPermits();
+        int free = takeFreeSlots();
         try {
             for (Runnable each : free == 0 ? List.<Runnable>of() : tasks.apply(free)) {
                 threads.execute(() -> execute(each));
                 free--;
             }
         } finally {
-            slots.release(free);
+            count(-free, 0);
         }
     }
 
@@ -58,37 +58,47 @@ final class Workers {
         try {
             task.run();
         } finally {
-            releaseSlot();
+            count(-1, 0);
+            leaveSlot();
         }
     }
 
-    private void releaseSlot() {
+    private void leaveSlot() {
         CURRENT.remove();
-        slots.release();
         onFreeSlot.run();
     }
 
     /** Lends the slot of this thread, if it has one. */
     static Wait beginWait() {
         Workers pool = CURRENT.get();
-        if (pool == null || !pool.addWaiting(1)) {
+        if (pool == null || !pool.lendSlot()) {
             return () -> {};
         }
-        pool.releaseSlot();
+        pool.leaveSlot();
         return () -> {
-            pool.slots.acquireUninterruptibly();
-            pool.addWaiting(-1);
+            pool.count(1, -1);
             CURRENT.set(pool);
         };
     }
 
-    private synchronized boolean addWaiting(int runs) {
-        if (waiting + runs > MAX_WAITING) {
+    private synchronized int takeFreeSlots() {
+        int free = Math.max(0, SLOTS - active);
+        count(free, 0);
+        return free;
+    }
+
+    private synchronized boolean lendSlot() {
+        if (waiting == MAX_WAITING) {
             return false;
         }
-        waiting += runs;
-        threads.setCorePoolSize(SLOTS + waiting);
+        count(-1, 1);
         return true;
+    }
+
+    private synchronized void count(int moreActive, int moreWaiting) {
+        active += moreActive;
+        waiting += moreWaiting;
+        threads.setCorePoolSize(Math.max(SLOTS, active) + waiting);
     }
 
     /** Returns the number of runs that wait on their threads without a slot. */
@@ -96,8 +106,8 @@ final class Workers {
         return waiting;
     }
 
-    boolean isIdle() {
-        return slots.availablePermits() == SLOTS && waiting() == 0;
+    synchronized boolean isIdle() {
+        return active == 0 && waiting == 0;
     }
 
     void shutdown() {
