@@ -40,6 +40,7 @@ final class Machine extends BaseStateMachine {
     private static final long UNSAVED_BYTES = 32 << 20;
 
     private final ReplicatedState state;
+    private final RaftMetadata metadata;
     private final Monitor monitor;
     private final int snapshotEvery;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -57,10 +58,12 @@ final class Machine extends BaseStateMachine {
 
     private volatile Roster roster = new Roster(RaftLog.INVALID_LOG_INDEX, "");
 
+    private volatile @Nullable LogEntryProto membersEntry;
     private volatile @Nullable String logFailure;
 
-    Machine(ReplicatedState state, Monitor monitor, int snapshotEvery) {
+    Machine(ReplicatedState state, RaftMetadata metadata, Monitor monitor, int snapshotEvery) {
         this.state = state;
+        this.metadata = metadata;
         this.monitor = monitor;
         this.snapshotEvery = snapshotEvery;
     }
@@ -117,17 +120,21 @@ final class Machine extends BaseStateMachine {
             return RaftLog.INVALID_LOG_INDEX;
         }
         Path file = storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
-        if (!Files.exists(file)) { // Else the checksum beside it would be wrong for a moment.
-            try {
-                MemberFolder.replace(file, state::write);
-                monitor.resolved(ClusterCode.CLUSTER_SNAPSHOT_FAILED);
-            } catch (IOException failure) {
-                monitor.troubled(ClusterCode.CLUSTER_SNAPSHOT_FAILED.with(file.getParent(), failure));
-                throw failure;
+        FileInfo info;
+        try {
+            LogEntryProto members = membersEntry;
+            if (members != null) {
+                metadata.restoreMembers(members);
             }
+            if (!Files.exists(file)) { // Else the checksum beside it would be wrong for a moment.
+                MemberFolder.replace(file, state::write);
+            }
+            info = new FileInfo(file, RaftMetadata.writeChecksum(file.toFile()));
+            monitor.resolved(ClusterCode.CLUSTER_SNAPSHOT_FAILED);
+        } catch (IOException failure) {
+            monitor.troubled(ClusterCode.CLUSTER_SNAPSHOT_FAILED.with(file.getParent(), failure));
+            throw failure;
         }
-        FileInfo info = new FileInfo(file, MD5FileUtil.computeAndSaveMd5ForFile(file.toFile()));
-        MemberFolder.syncName(file);
         room.set(Math.max(UNSAVED_BYTES, Files.size(file)));
         savedPlace = state.place(last.getIndex());
         SingleFileSnapshotInfo unused = storage.updateLatestSnapshot(new SingleFileSnapshotInfo(info, last));
@@ -153,6 +160,11 @@ final class Machine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftProtos.RaftConfigurationProto members) {
+        membersEntry = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(members)
+                .build();
         roster = Roster.of(
                 index,
                 ProtoUtils.toRaftPeers(members.getPeersList()),

@@ -44,6 +44,7 @@ final class Node implements AutoCloseable {
     private final ClusterSettings settings;
     private final RaftGroupId group;
     private final MemberFolder folder;
+    private final RaftMetadata metadata;
     private final ReplicatedState state;
     private final Reception reception;
     private final Monitor monitor;
@@ -69,11 +70,13 @@ final class Node implements AutoCloseable {
         this.settings = settings;
         this.group = RaftGroupId.valueOf(settings.group());
         this.folder = folder;
+        this.metadata =
+                new RaftMetadata(settings.folder().resolve(settings.group().toString()));
         this.state = state;
         this.reception = reception;
         this.monitor = monitor;
         this.self = new Peer(settings.self(), settings.address());
-        this.machine = new Machine(state, monitor, settings.snapshotEvery());
+        this.machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
     }
 
     // ---- its life
@@ -98,7 +101,7 @@ final class Node implements AutoCloseable {
         if (fenced) {
             return;
         }
-        machine = new Machine(state, monitor, settings.snapshotEvery());
+        machine = new Machine(state, metadata, monitor, settings.snapshotEvery());
         state.clear();
         Path headless = LogFiles.of(settings).headless();
         if (headless != null) {
@@ -109,6 +112,7 @@ final class Node implements AutoCloseable {
         damage = null;
         RaftServer built = build(self, machine);
         try {
+            metadata.restoreTerm(self.id());
             built.start();
             server = built;
             storageFailure = null;
@@ -197,10 +201,14 @@ final class Node implements AutoCloseable {
     }
 
     private void stop() throws IOException {
+        RaftServer.Division last = division();
         RaftServer running = server;
         server = null;
         if (running != null) {
             running.close();
+        }
+        if (last != null) {
+            metadata.saveTerm(last.getInfo().getCurrentTerm());
         }
         if (!closed) {
             folder.clean();
@@ -231,10 +239,14 @@ final class Node implements AutoCloseable {
         return damage;
     }
 
-    /** Returns why the log cannot be written, or null. */
+    /** Returns why the log or the term cannot be written, or null. */
     @Nullable
     String storageFailure() {
-        return server == null ? storageFailure : machine.logFailure();
+        if (server == null) {
+            return storageFailure;
+        }
+        String ofLog = machine.logFailure();
+        return ofLog == null && metadata.hasLostTerm() ? "writing the Raft term has failed" : ofLog;
     }
 
     /** See {@link MemberFolder#probe}. */

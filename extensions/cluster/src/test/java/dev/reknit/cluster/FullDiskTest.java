@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,8 +16,7 @@ class FullDiskTest {
     void memberWithAFullDisk_isUnhealthy_andRejoinsWhenThereIsSpace(@TempDir Path folder) throws Exception {
         String members = TestMember.members("a", "b", "c");
         // The first member by name founds the cluster, and leads it.
-        try (MemberProcess a = new MemberProcess(
-                        MemberProcess.class, "-XX:TieredStopAtLevel=1", "a", members, folder, "electionTimeout", "2s");
+        try (MemberProcess a = start(members, folder);
                 TestCluster others = new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"))) {
             others.start("c");
             Stock stock = others.start("b");
@@ -39,5 +39,37 @@ class FullDiskTest {
             others.end("c");
             assertThat(a.ask("bolt", 1)).isEqualTo(3);
         }
+    }
+
+    @Test
+    void electionWithAFullDisk_keepsTheMembersData_acrossARestart(@TempDir Path folder) throws Exception {
+        String members = TestMember.members("a", "b", "c");
+        try (TestCluster others = new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"))) {
+            try (MemberProcess a = start(members, folder)) {
+                others.start("c");
+                others.start("b").put("bolt", 1);
+                others.awaitAll();
+                a.awaitReady();
+                a.fillDisk(true);
+
+                others.member("b").cluster().lead("b");
+                Waiting.until(() -> a.ask("CLUSTER_STORAGE_FAILED").contains("replica-a"));
+                a.stop();
+            }
+            others.end("c"); // Without a majority, a could not be rebuilt.
+
+            try (MemberProcess a = start(members, folder)) {
+                Waiting.until(() -> {
+                    assertThat(a.ask("CLUSTER_REBUILD_BLOCKED")).isEqualTo("[]");
+                    return a.ask("ready").equals("true");
+                });
+                assertThat(a.ask("bolt", 1)).isEqualTo(2);
+            }
+        }
+    }
+
+    private static MemberProcess start(String members, Path folder) throws IOException {
+        return new MemberProcess(
+                MemberProcess.class, "-XX:TieredStopAtLevel=1", "a", members, folder, "electionTimeout", "2s");
     }
 }
