@@ -4,6 +4,7 @@ import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,8 @@ enum BuiltIns {
     ENUMS,
     COMPARATORS,
     VIEWS;
+
+    private static final Map<String, Serializer> BY_NAME = new ConcurrentHashMap<>();
 
     private volatile boolean initialized;
 
@@ -41,16 +44,18 @@ enum BuiltIns {
 
     /** Returns the serializer that has a name in the store; null if there is none. */
     static @Nullable Serializer named(String name) {
-        if (isOfJdk(name)) {
+        Serializer known = BY_NAME.get(name);
+        if (known == null && isOfJdk(name)) {
             for (BuiltIns family : values()) {
                 for (Serializer each : family.serializers().values()) {
                     if (each.descriptor().name().equals(name)) {
+                        BY_NAME.put(name, each);
                         return each;
                     }
                 }
             }
         }
-        return null;
+        return known;
     }
 
     private static boolean isOfJdk(String name) {

@@ -2,7 +2,6 @@ package dev.reknit.runtime.encoding;
 
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,16 +40,10 @@ public final class CallDecoding {
             byte[] bytes, int from, int to, CallShape stored, CallShape today, Map<Integer, Object> there) {
         Known call = known.get(stored);
         if (call == null || call.today != today) {
-            call = new Known(today, shape(stored, today));
+            call = new Known(today, stored.mappedTo(today));
             known.put(stored, call);
         }
         return graph.arguments(
                 bytes, from, to, call.shape, today.shapes().get(0).fields(), there);
-    }
-
-    private static StoredClass shape(CallShape stored, CallShape today) {
-        return new StoredClass(
-                stored.descriptor(),
-                Optional.ofNullable(FieldMapping.between(stored.descriptor(), "the call", today.shapes())));
     }
 }

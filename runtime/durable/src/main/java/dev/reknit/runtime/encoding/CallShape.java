@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The parameters of a method whose calls are written, as they stand in the log or as they are today.
@@ -10,9 +11,11 @@ import java.util.List;
  */
 public final class CallShape {
     private final Shape shape;
+    private final Descriptor descriptor;
 
     private CallShape(Shape shape) {
         this.shape = shape;
+        descriptor = Descriptor.of(Kind.OBJECT, List.of(shape));
     }
 
     /**
@@ -34,8 +37,12 @@ public final class CallShape {
         return List.of(shape);
     }
 
-    Descriptor descriptor() {
-        return Descriptor.of(Kind.OBJECT, shapes());
+    /** Describes how to read a call that was stored with these parameters. */
+    StoredClass mappedTo(CallShape today) {
+        return new StoredClass(
+                descriptor,
+                Optional.ofNullable(
+                        equals(today) ? null : FieldMapping.between(descriptor, "the call", today.shapes())));
     }
 
     @Override
