@@ -181,6 +181,22 @@ class PostgresWorkflowTest {
     }
 
     @Test
+    void atomicStepWithAReadOnlyHint_isRecorded() {
+        try (OrderNode node = new OrderNode(url, 3)) {
+            node.orders.onStep((key, step) -> {
+                try (Connection connection = node.database.getConnection()) {
+                    connection.setReadOnly(true);
+                    Program.run(connection, "select 1");
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            });
+            assertThat(node.place("a", 5).join()).isEqualTo(5);
+        }
+        assertThat(count("reknit_step where kind = 'RESULT'")).isEqualTo(3);
+    }
+
+    @Test
     void objectOfAnotherNode_movesToTheStep() {
         Supplier<Wallet> wallet = () -> (Wallet) Checkpoints.get(SharedNode.WALLET, "w");
         try (OrderNode first = new OrderNode(url, 4);

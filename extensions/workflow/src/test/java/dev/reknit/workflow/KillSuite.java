@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -57,17 +56,7 @@ public abstract class KillSuite {
         String source = Files.readString(original);
         assertThat(source).containsOnlyOnce(correct);
         Path changed = Files.writeString(defective.resolve(original.getFileName()), source.replace(correct, wrong));
-        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
-        assertThat(javac.run(
-                        System.out,
-                        System.err,
-                        "-proc:none",
-                        "-cp",
-                        classPath,
-                        "-d",
-                        defective.toString(),
-                        changed.toString()))
-                .isZero();
+        Javac.compile(changed, classPath);
         classPath = defective + File.pathSeparator + classPath;
     }
 

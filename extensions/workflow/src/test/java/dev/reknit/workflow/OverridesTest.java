@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -86,16 +85,9 @@ class OverridesTest extends FolderFixture {
                     void refund(String order, java.util.Optional<String> payment) {}
                 }
                 """);
-        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
-        assertThat(javac.run(
-                        System.out,
-                        System.err,
-                        "-proc:none",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        source.toString()))
-                .isZero();
-        Class<?> type = MethodHandles.lookup().defineClass(Files.readAllBytes(root.resolve("Unwoven.class")));
+        Javac.compile(source, System.getProperty("java.class.path"));
+        Class<?> type = MethodHandles.lookup()
+                .defineClass(Files.readAllBytes(root.resolve("dev/reknit/workflow/Unwoven.class")));
         return (Checkout<String>) type.getDeclaredConstructor().newInstance();
     }
 }

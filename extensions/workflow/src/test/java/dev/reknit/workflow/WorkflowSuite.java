@@ -32,7 +32,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -304,9 +303,7 @@ public abstract class WorkflowSuite extends StoreFixture {
     private static URLClassLoader compile(Path folder, String fields) throws Exception {
         Files.createDirectory(folder);
         Path source = Files.writeString(folder.resolve("Payee.java"), "public record Payee(" + fields + ") {}");
-        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
-        assertThat(javac.run(System.out, System.err, "-cp", folder.toString(), source.toString()))
-                .isZero();
+        Javac.compile(source, folder.toString());
         return new URLClassLoader(new URL[] {folder.toUri().toURL()});
     }
 
@@ -412,7 +409,7 @@ public abstract class WorkflowSuite extends StoreFixture {
     @Test
     public void abandon_endsABlockedRunWithoutCompensation() {
         script.code = () -> script.pay("a") + script.act(Stream::empty);
-        assertThatThrownBy(this::run).hasMessageContaining("cannot be saved");
+        assertThatThrownBy(this::run).hasMessageContainingAll("cannot be saved: it holds", "return data");
         new Operations(store).abandon("script", "k");
         assertThatThrownBy(this::run).hasMessageContaining("was cancelled");
         assertThat(script.calls).containsExactly("pay a", "act");

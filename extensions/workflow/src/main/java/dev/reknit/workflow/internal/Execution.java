@@ -215,7 +215,7 @@ final class Execution {
         try {
             return workflow.values.encode(value);
         } catch (RuntimeException unsaveable) {
-            throw block("its result cannot be saved: " + unsaveable.getMessage(), null);
+            throw block("its result cannot be saved: " + Values.problemOfResult(unsaveable), null);
         }
     }
 

@@ -234,7 +234,7 @@ final class StepCall implements DurableAttempts {
         try {
             return record(Kind.RESULT, null, operation.values.encode(position < 0 ? null : value));
         } catch (RuntimeException unsaveable) {
-            return record(Kind.UNSAVED, unsaveable, operation.values.encode(unsaveable.getMessage()));
+            return record(Kind.UNSAVED, unsaveable, operation.values.encode(Values.problemOfResult(unsaveable)));
         }
     }
 

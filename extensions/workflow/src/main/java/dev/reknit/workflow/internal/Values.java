@@ -71,6 +71,11 @@ final class Values {
         return (Object[]) Objects.requireNonNull(decode(bytes, from));
     }
 
+    /** Returns why a result cannot be encoded. The encoder calls each value an argument. */
+    static String problemOfResult(RuntimeException failure) {
+        return String.valueOf(failure.getMessage()).replaceFirst("^An argument (.*); pass data$", "it $1; return data");
+    }
+
     /** Returns a deep copy, or the value itself if it is not data. */
     @Nullable
     Object copy(@Nullable Object value) {
