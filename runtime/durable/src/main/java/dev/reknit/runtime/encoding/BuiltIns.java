@@ -4,6 +4,7 @@ import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ enum BuiltIns {
     COMPARATORS,
     VIEWS;
 
-    private static final Map<String, Serializer> BY_NAME = new ConcurrentHashMap<>();
+    private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
     private volatile boolean initialized;
 
@@ -44,18 +45,26 @@ enum BuiltIns {
 
     /** Returns the serializer that has a name in the store; null if there is none. */
     static @Nullable Serializer named(String name) {
-        Serializer known = BY_NAME.get(name);
-        if (known == null && isOfJdk(name)) {
-            for (BuiltIns family : values()) {
-                for (Serializer each : family.serializers().values()) {
-                    if (each.descriptor().name().equals(name)) {
-                        BY_NAME.put(name, each);
-                        return each;
-                    }
+        if (!isOfJdk(name)) {
+            return null;
+        }
+        Optional<Serializer> found = BY_NAME.get(name);
+        if (found == null) {
+            found = search(name); // It initializes classes, so it must not hold a lock of the map.
+            BY_NAME.put(name, found);
+        }
+        return found.orElse(null);
+    }
+
+    private static Optional<Serializer> search(String name) {
+        for (BuiltIns family : values()) {
+            for (Serializer each : family.serializers().values()) {
+                if (each.descriptor().name().equals(name)) {
+                    return Optional.of(each);
                 }
             }
         }
-        return known;
+        return Optional.empty();
     }
 
     private static boolean isOfJdk(String name) {
