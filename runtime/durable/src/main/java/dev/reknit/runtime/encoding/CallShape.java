@@ -37,6 +37,10 @@ public final class CallShape {
         return List.of(shape);
     }
 
+    Descriptor descriptor() {
+        return descriptor;
+    }
+
     /** Describes how to read a call that was stored with these parameters. */
     StoredClass mappedTo(CallShape today) {
         return new StoredClass(
