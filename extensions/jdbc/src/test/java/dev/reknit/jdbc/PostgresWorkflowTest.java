@@ -351,7 +351,9 @@ class PostgresWorkflowTest {
                     "insert into reknit_run select id, 'order', n, lpad(n::text, 32, '0')::uuid, 1, 'DONE', 0, 0, 0, 1, 0,"
                             + " false, '', '', 0 from reknit_run_store, generate_series(1, 1000000) n");
             claimTwenty("after");
-            Instance.await(() -> statistic("n_tup_upd") >= 40);
+            sql.execute("analyze reknit_run");
+            claimTwenty("analyzed");
+            Instance.await(() -> statistic("n_tup_upd") >= 60);
             assertThat(statistic("seq_tup_read + idx_tup_fetch"))
                     .as("rows read")
                     .isLessThan(10_000);
