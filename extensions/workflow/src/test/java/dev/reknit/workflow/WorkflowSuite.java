@@ -416,6 +416,24 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
+    public void formerOwner_doesNotReportTheRunAsBlocked() throws Exception {
+        script.code = () -> script.pay("a");
+        crash(1, true, this::run);
+        script.code = () -> {
+            script.code = () -> script.pay("a");
+            inThread(() -> {
+                        retry("script");
+                        return true;
+                    })
+                    .join();
+            return "without the recorded step";
+        };
+
+        assertThat(run()).isEqualTo("paid a");
+        assertThat(events.withCode(WorkflowCode.WORKFLOW_BLOCKED)).isEmpty();
+    }
+
+    @Test
     public void interruptedCaller_leavesTheRunGoing() throws Exception {
         script.code = () -> script.act(() -> {
             throw new InterruptedException();

@@ -145,21 +145,26 @@ final class Engine {
         wakeups.release();
     }
 
-    void release(StoredRun run, Halt halt) {
+    /** Gives a run up, now or once the store is back. Returns false if it has ended or has another owner. */
+    boolean release(StoredRun run, Halt halt) {
         try {
             StoredRun current =
                     halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
-            if (current != null && current.isActive()) { // An end whose answer was lost must stay.
+            boolean active = current != null && current.isActive();
+            if (active) { // An end whose answer was lost must stay.
                 StoredRecord last = halt.unwritten;
                 boolean isMissing = last != null && store.history(run).size() == last.index();
                 store.release(run, halt.state, halt.due, halt.reason, isMissing ? last : null);
             }
             unreleased.remove(run);
+            return active;
         } catch (FencedException taken) {
             unreleased.remove(run);
+            return false;
         } catch (RuntimeException failure) {
             releaseLater(run, halt);
             report(failure);
+            return true;
         }
     }
 

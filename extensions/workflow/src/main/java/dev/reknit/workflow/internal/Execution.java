@@ -129,8 +129,8 @@ final class Execution {
     private @Nullable Outcome release(Halt stop) {
         leaveBody();
         Throwable cause = stop.getCause();
-        engine.release(run, stop);
-        if (stop.state == RunState.BLOCKED) {
+        boolean owned = engine.release(run, stop); // A fenced owner may have read the records of its successor.
+        if (owned && stop.state == RunState.BLOCKED) {
             engine.environment.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), cause);
         }
         if (cause instanceof InterruptedException && !background) {
