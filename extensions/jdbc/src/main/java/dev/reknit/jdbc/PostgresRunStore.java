@@ -201,19 +201,19 @@ final class PostgresRunStore implements RunStore {
     private List<StoredRun> claimWhere(String condition, Object first, Object second) {
         String owner = owner();
         // A join, because PostgreSQL plans "= any" as a full scan while the table is small, and caches that plan.
-        String sql =
-                "with chosen (run) as materialized (select distinct on (lane) id from" // All suspects share one lane.
-                        + " (select id, due, case when " + UNSUSPECTED
-                        + " then id end as lane from reknit_run r where store = ? and " + ACTIVE + " and " + isDue()
-                        + " and not (select paused from reknit_run_store where id = ?)"
-                        + " and case owner when '' then true when ? then ticket = any (?) else not exists"
-                        + " (select from reknit_lease l where l.name = r.owner and expires > " + database.now()
-                        + ") end"
-                        + " and " + condition + " for update skip locked) c order by lane, due)"
-                        + " update reknit_run set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
-                        + " state = case state when 'WAITING' then 'RUNNING' else state end from chosen where id = run"
-                        + DURABLY + " returning "
-                        + COLUMNS;
+        // All suspects share one lane, so at most one is chosen.
+        String sql = "with chosen (run) as materialized (select distinct on (lane) id from"
+                + " (select id, due, case when " + UNSUSPECTED
+                + " then id end as lane from reknit_run r where store = ? and " + ACTIVE + " and " + isDue()
+                + " and not (select paused from reknit_run_store where id = ?)"
+                + " and case owner when '' then true when ? then ticket = any (?) else not exists"
+                + " (select from reknit_lease l where l.name = r.owner and expires > " + database.now()
+                + ") end"
+                + " and " + condition + " for update skip locked) c order by lane, due)"
+                + " update reknit_run set owner = ?, ticket = ?, epoch = epoch + 1, claims = claims + 1,"
+                + " state = case state when 'WAITING' then 'RUNNING' else state end from chosen where id = run"
+                + DURABLY + " returning "
+                + COLUMNS;
         return call("claim runs", (connection, again) -> {
             long ticket = tickets.incrementAndGet();
             long[] lost =

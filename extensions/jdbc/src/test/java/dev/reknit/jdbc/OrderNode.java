@@ -53,6 +53,7 @@ final class OrderNode implements AutoCloseable {
             }
         });
         try (Workflows.Serving serving = Workflows.serve(node.orders)) {
+            System.out.println("serving");
             System.in.transferTo(OutputStream.nullOutputStream());
         }
     }

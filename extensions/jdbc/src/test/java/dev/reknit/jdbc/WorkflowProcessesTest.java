@@ -25,6 +25,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @org.junit.jupiter.api.Timeout(1200)
 class WorkflowProcessesTest {
     private static final int RUNS = 10_000;
+    private static final int BATCH = RUNS / 8;
 
     private final List<Process> processes = new ArrayList<>();
     private PostgresServer server;
@@ -51,9 +52,11 @@ class WorkflowProcessesTest {
     @Test
     void killsPausesAndADatabaseCrash_everyAtomicStepActsOnce() throws Exception {
         enqueue(node -> IntStream.range(0, RUNS).parallel().forEach(i -> node.start("k" + i)));
+        sql.update("update reknit_run set due = ?", Long.MAX_VALUE);
         Process[] nodes = {launch(), launch(), launch()};
         for (int fault = 1; fault <= 7; fault++) {
-            awaitEnded(fault * RUNS / 9);
+            makeDue(BATCH); // Each fault has runs to interrupt, however long the last one took.
+            awaitEnded((fault - 1) * BATCH + BATCH / 4);
             Process victim = nodes[fault % 3];
             if (fault == 7) {
                 server.kill();
@@ -67,6 +70,7 @@ class WorkflowProcessesTest {
                 signal("CONT", victim);
             }
         }
+        makeDue(RUNS);
         awaitEnded(RUNS);
         assertThat(count("reknit_run where epoch > 1"))
                 .as("runs that were taken over")
@@ -99,6 +103,14 @@ class WorkflowProcessesTest {
         sql.update("update reknit_run_store set paused = false");
     }
 
+    private void makeDue(int runs) {
+        sql.update(
+                "update reknit_run set due = 0 where id in (select id from reknit_run where due = ? limit ?)",
+                Long.MAX_VALUE,
+                runs);
+    }
+
+    /** Returns once the process serves, since it cannot start while the database is down. */
     private Process launch() throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process process = new ProcessBuilder(
@@ -110,10 +122,10 @@ class WorkflowProcessesTest {
                         System.getProperty("java.class.path"),
                         OrderNode.class.getName(),
                         url)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(processes.size() + ".log").toFile())
+                .redirectError(folder.resolve(processes.size() + ".log").toFile())
                 .start();
         processes.add(process);
+        assertThat(process.inputReader().readLine()).isEqualTo("serving");
         return process;
     }
 
