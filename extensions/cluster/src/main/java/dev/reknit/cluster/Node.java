@@ -160,7 +160,10 @@ final class Node implements AutoCloseable {
 
     private RaftServer build(Peer as, Machine with) throws IOException {
         Parameters parameters = new Parameters();
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> reception.serve(as, builder));
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (builder, types) ->
+                        reception.serve(as, builder).intercept(new DurableAcknowledgements(this::isDurable)));
         if (settings.tls() != null) {
             GrpcConfigKeys.TLS.setConf(parameters, settings.tls().config());
         }
@@ -332,6 +335,14 @@ final class Node implements AutoCloseable {
     long committed() {
         RaftServer.Division member = member();
         return member == null ? -1 : member.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** After a failed truncation, the flush index still counts the entries that were replaced. */
+    private boolean isDurable(long index) {
+        RaftServer.Division any = division();
+        return any != null
+                && machine.logFailure() == null
+                && index <= any.getRaftLog().getFlushIndex();
     }
 
     /** Returns whether it has applied all entries that are on its disk, and more wait to be written. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.NoQuorumException;
+import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.ReplicatedStore;
 import java.io.IOException;
@@ -175,6 +176,20 @@ class DegradedClusterTest {
         assertThat(cluster.object("c").put("bolt", 1)).isEqualTo(2);
     }
 
+    @Test
+    void followerWhoseFsyncFails_isNoPartOfAMajority() throws Exception {
+        cluster.end("b");
+        Stock stock = cluster.start("b", "timeout", "5s");
+        cluster.member("b").awaitReady();
+        cluster.member("a").cluster().lead("b");
+        cluster.end("c");
+        cluster.object("a").put("bolt", 1);
+
+        delayFsync(cluster.member("a"), CompletableFuture.failedFuture(new IOException("input/output error")));
+
+        assertThatThrownBy(() -> stock.put("bolt", 1)).isInstanceOf(OutcomeUnknownException.class);
+    }
+
     /** Ratis's log writer asks its state machine to flush before each fsync. */
     private static void delayFsync(TestMember member, CompletableFuture<Void> until) throws Exception {
         Object calls = field(member.cluster(), "calls").get(member.cluster());
@@ -183,7 +198,7 @@ class DegradedClusterTest {
         field(writer, "stateMachine").set(writer, new BaseStateMachine() {
             @Override
             public CompletableFuture<Void> flush(long index) {
-                until.join();
+                until.exceptionally(failure -> null).join();
                 return until;
             }
         });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -65,6 +66,30 @@ class FullDiskTest {
                 });
                 assertThat(a.ask("bolt", 1)).isEqualTo(2);
             }
+        }
+    }
+
+    @Test
+    void followerWithAFullDisk_acknowledgesNoResentEntry(@TempDir Path folder) throws Exception {
+        String members = TestMember.members("a", "b", "c");
+        try (MemberProcess a = start(members, folder);
+                TestCluster others = new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"))) {
+            others.start("c");
+            Stock stock = others.start("b");
+            others.awaitAll();
+            a.awaitReady();
+            others.member("b").cluster().lead("b");
+            others.end("c");
+            stock.put("bolt", 1);
+
+            a.fillDisk(true);
+            CompletableFuture<Void> call = Waiting.beside(() -> stock.put("bolt", 1));
+            Waiting.until(() -> a.ask("CLUSTER_STORAGE_FAILED").contains("replica-a"));
+
+            assertThat(call).as("a call that only the leader has on disk").isNotDone();
+            a.fillDisk(false);
+            call.join();
+            assertThat(a.ask("bolt", 0)).isEqualTo(2);
         }
     }
 
