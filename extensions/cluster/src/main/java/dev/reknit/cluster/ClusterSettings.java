@@ -264,4 +264,9 @@ record ClusterSettings(
     UUID group() {
         return ReplicatedStore.id(name);
     }
+
+    /** Returns the folder in which Ratis keeps the files of the group. */
+    Path logFolder() {
+        return folder().resolve(group().toString());
+    }
 }

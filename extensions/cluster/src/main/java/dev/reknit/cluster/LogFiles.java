@@ -27,7 +27,7 @@ record LogFiles(NavigableMap<Long, Path> segments, Map<Path, Long> snapshots) {
     private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.\\d+_(\\d+).*");
 
     static LogFiles of(ClusterSettings settings) {
-        return in(settings.folder().resolve(settings.group().toString()));
+        return in(settings.logFolder());
     }
 
     static LogFiles in(Path folder) {

@@ -36,7 +36,7 @@ final class MemberFolder implements AutoCloseable {
     MemberFolder(ClusterSettings settings) throws IOException {
         this.settings = settings;
         this.folder = Files.createDirectories(settings.folder());
-        this.log = folder.resolve(settings.group().toString());
+        this.log = settings.logFolder();
         this.lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         boolean locked = false;
         try {

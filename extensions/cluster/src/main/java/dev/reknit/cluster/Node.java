@@ -70,8 +70,7 @@ final class Node implements AutoCloseable {
         this.settings = settings;
         this.group = RaftGroupId.valueOf(settings.group());
         this.folder = folder;
-        this.metadata =
-                new RaftMetadata(settings.folder().resolve(settings.group().toString()));
+        this.metadata = new RaftMetadata(settings.logFolder());
         this.state = state;
         this.reception = reception;
         this.monitor = monitor;

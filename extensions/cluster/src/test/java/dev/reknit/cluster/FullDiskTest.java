@@ -18,7 +18,7 @@ class FullDiskTest {
         String members = TestMember.members("a", "b", "c");
         // The first member by name founds the cluster, and leads it.
         try (MemberProcess a = start(members, folder);
-                TestCluster others = new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"))) {
+                TestCluster others = others(members, folder)) {
             others.start("c");
             Stock stock = others.start("b");
             stock.put("bolt", 1);
@@ -45,7 +45,7 @@ class FullDiskTest {
     @Test
     void electionWithAFullDisk_keepsTheMembersData_acrossARestart(@TempDir Path folder) throws Exception {
         String members = TestMember.members("a", "b", "c");
-        try (TestCluster others = new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"))) {
+        try (TestCluster others = others(members, folder)) {
             try (MemberProcess a = start(members, folder)) {
                 others.start("c");
                 others.start("b").put("bolt", 1);
@@ -73,7 +73,7 @@ class FullDiskTest {
     void followerWithAFullDisk_acknowledgesNoResentEntry(@TempDir Path folder) throws Exception {
         String members = TestMember.members("a", "b", "c");
         try (MemberProcess a = start(members, folder);
-                TestCluster others = new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"))) {
+                TestCluster others = others(members, folder)) {
             others.start("c");
             Stock stock = others.start("b");
             others.awaitAll();
@@ -96,5 +96,9 @@ class FullDiskTest {
     private static MemberProcess start(String members, Path folder) throws IOException {
         return new MemberProcess(
                 MemberProcess.class, "-XX:TieredStopAtLevel=1", "a", members, folder, "electionTimeout", "2s");
+    }
+
+    private static TestCluster others(String members, Path folder) {
+        return new TestCluster(folder, members, each -> each.set("electionTimeout", "2s"));
     }
 }
