@@ -1,6 +1,5 @@
 package dev.reknit.api;
 
-import dev.reknit.api.SupportedTypes.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a jar with the signatures of the supported types and no code. It is small enough to be committed, so that the
+ * Writes a jar with the signatures of the listed types and no code. It is small enough to be committed, so that the
  * compatibility check needs neither published artifacts nor the git history.
  */
 public final class Baseline {
@@ -40,7 +39,7 @@ public final class Baseline {
         baseline.read(Path.of(arguments[1]));
         baseline.classes.values().stream()
                 .filter(each -> isAccessible(each.getAccess()))
-                .filter(each -> supported.tierOf(each.getClassName()) != Tier.INTERNAL)
+                .filter(each -> supported.lists(each.getClassName()))
                 .forEach(baseline::add);
         baseline.write(Path.of(arguments[2]));
     }

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The contents of {@code api/types.txt}: the types that applications, extensions and woven code may use.
+ * The contents of {@code api/types.txt}: the types that applications, extensions and woven code may use, and the
+ * internal types that a release exported.
  *
  * @param tiers the tier of each listed top-level type, by qualified name
  */
@@ -38,6 +39,15 @@ public record SupportedTypes(Map<String, Tier> tiers) {
 
     /** Returns the tier of a binary name, written with dots or slashes. A nested type has its top-level type's tier. */
     public Tier tierOf(String name) {
-        return tiers.getOrDefault(name.replace('/', '.').replaceFirst("\\$.*", ""), Tier.INTERNAL);
+        return tiers.getOrDefault(topLevel(name), Tier.INTERNAL);
+    }
+
+    /** Returns whether a type, or the type that encloses it, is listed in any tier. */
+    public boolean lists(String name) {
+        return tiers.containsKey(topLevel(name));
+    }
+
+    private static String topLevel(String name) {
+        return name.replace('/', '.').replaceFirst("\\$.*", "");
     }
 }

@@ -9,29 +9,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.zip.ZipFile;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
 /** Javadoc, samples and woven code agree with {@code api/types.txt}. {@link ExamplesTest} checks the manual. */
 class ApiBoundaryTest {
     private static final List<Source> JAVA = House.sources(".java");
-    private static final Pattern LIBRARY =
-            Pattern.compile("(annotations|testkit|(runtime|extensions)/[^/]+)/src/main/.*|weaver/.*/ReknitPlugin.java");
+    private static final Pattern LIBRARY = Pattern.compile(
+            "(annotations|testkit|(runtime|extensions)/[^/]+)/src/main/java/.*|weaver/.*/ReknitPlugin.java");
     private static final Map<Tier, String> TAGS =
             Map.of(Tier.SPI, "@apiNote SPI", Tier.LINKAGE, "@hidden Linkage", Tier.INTERNAL, "@hidden Internal");
 
     /** The public types that javadoc would show without a tag, by qualified name. */
     private static Map<String, Source> exportedTypes() {
-        String descriptors = JAVA.stream()
+        Map<String, String> descriptors = JAVA.stream()
                 .filter(each -> each.name().equals("module-info.java"))
-                .map(Source::text)
-                .collect(Collectors.joining());
+                .collect(Collectors.toMap(Source::directory, Source::text));
         return JAVA.stream()
                 .filter(each ->
                         LIBRARY.matcher(each.path()).matches() && each.text().contains("\npublic "))
-                .filter(each -> !each.path().startsWith("runtime/")
-                        || descriptors.contains("exports " + nameOf(each).replaceFirst("\\.\\w+$", ";")))
+                .filter(each -> isExported(each, descriptors))
                 .collect(Collectors.toMap(ApiBoundaryTest::nameOf, each -> each));
+    }
+
+    /** A jar without a module descriptor exports all packages but those named {@code internal}. */
+    private static boolean isExported(Source type, Map<String, String> descriptors) {
+        String descriptor = descriptors.get(type.path().replaceFirst("dev/reknit/.*", ""));
+        return descriptor == null
+                ? !type.path().contains("/internal/")
+                : descriptor.contains("exports " + nameOf(type).replaceFirst("\\.\\w+$", ";"));
     }
 
     private static String nameOf(Source type) {
@@ -43,6 +50,19 @@ class ApiBoundaryTest {
         assertThat(ApiBoundary.TYPES.tiers().keySet())
                 .isNotEmpty()
                 .isSubsetOf(exportedTypes().keySet());
+    }
+
+    @Test
+    void exportedInternalTypes_areOnlyThoseOfReleases() throws IOException {
+        try (ZipFile released =
+                new ZipFile(House.root().resolve("api/baselines/latest.jar").toFile())) {
+            assertThat(exportedTypes().keySet())
+                    .filteredOn(name -> ApiBoundary.TYPES.tierOf(name) == Tier.INTERNAL)
+                    .isNotEmpty()
+                    .filteredOn(name -> released.getEntry(name.replace('.', '/') + ".class") == null)
+                    .as("new internal types; make them package-private, or move them to a package that is not exported")
+                    .isEmpty();
+        }
     }
 
     @Test

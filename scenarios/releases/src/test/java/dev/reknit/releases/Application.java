@@ -1,5 +1,7 @@
 package dev.reknit.releases;
 
+import static org.awaitility.Awaitility.await;
+
 import com.acme.released.Console;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -49,6 +51,15 @@ final class Application implements AutoCloseable {
             result = receive();
         }
         return result;
+    }
+
+    /** Repeats a command until it has a result. */
+    void awaitResult(String command, String result) {
+        await(command).atMost(5, TimeUnit.MINUTES).until(() -> run(command), result::equals);
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     void send(String command) throws IOException {

@@ -1,5 +1,7 @@
 package dev.reknit.releases;
 
+import static org.awaitility.Awaitility.await;
+
 import com.acme.released.Console;
 import dev.reknit.Journaled;
 import dev.reknit.samples.postgres.PostgresServer;
@@ -11,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -37,6 +41,9 @@ public final class Freeze {
                 case "quorum" -> freeze.quorum(Setup.FOLDER_MEMBERS, "quorum");
                 case "cluster" -> freeze.cluster();
                 case "database" -> freeze.database();
+                case "packs" -> freeze.packs();
+                case "runs" -> freeze.runs();
+                case "shared" -> freeze.shared();
                 default -> throw new IllegalArgumentException("Unknown fixture: " + name);
             }
             freeze.pack(name);
@@ -175,6 +182,66 @@ public final class Freeze {
             dump(server);
             Files.delete(folder.resolve(Setup.SERVICE_FILE));
         }
+    }
+
+    /** Leaves packs with removals and a journal after them, in a store, its backups and its site. */
+    private void packs() throws IOException {
+        try (Application application = start(Setup.compacted())) {
+            application.run("fill 100 tea", "remove user7");
+            // These objects have no checkpoint files, so each snapshot is a pack.
+            Set<Path> packs = new HashSet<>();
+            for (int round = 0; packs.size() < 2; round++) {
+                application.run("fill 5 " + "x".repeat(500) + round);
+                tree(folder.resolve("reknit-store")).stream()
+                        .filter(each -> each.toString().endsWith(".snapshot"))
+                        .forEach(packs::add);
+            }
+            for (int user = 1; user < 5; user++) {
+                application.run("remove user" + user);
+            }
+            expect("packs", application.run("remove user0", "fill 3 jam", "remove user50", "backup", "carts"));
+        }
+    }
+
+    private void runs() throws IOException {
+        try (Application application = start()) {
+            writeRuns(application);
+        }
+    }
+
+    private void shared() throws Exception {
+        try (PostgresServer server = new PostgresServer()) {
+            Setup.connect(folder, server);
+            try (Application application = start(Setup.database(true))) {
+                expect("shared", application.run("connect", "fill 12 tea", "remove user7", "fill 3 jam", "carts"));
+                writeRuns(application);
+            }
+            dump(server);
+            Files.delete(folder.resolve(Setup.SERVICE_FILE));
+        }
+    }
+
+    /** Leaves a run in each state. Those that wait come last, so that the process is killed before they are due. */
+    private void writeRuns(Application application) throws IOException {
+        Files.createFile(folder.resolve("outage"));
+        application.run("serve");
+        for (String each : List.of(
+                "done DONE ship",
+                "failed FAILED release",
+                "blocked BLOCKED release",
+                "undoing UNDOING release",
+                "running RUNNING ship",
+                "sleeping WAITING discount",
+                "retrying WAITING ship")) {
+            String[] keyStateStep = each.split(" ", -1);
+            String key = keyStateStep[0];
+            application.run("start " + key);
+            Path effects = folder.resolve("effects.txt");
+            await().until(() ->
+                    Files.exists(effects) && Files.readString(effects).contains(key + " " + keyStateStep[2]));
+            application.awaitResult("run " + key, keyStateStep[1]);
+        }
+        Files.delete(folder.resolve("outage"));
     }
 
     private void dump(PostgresServer server) throws IOException, InterruptedException {

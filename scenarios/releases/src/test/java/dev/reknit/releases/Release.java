@@ -23,6 +23,11 @@ record Release(Path folder) {
         }
     }
 
+    /** The releases that have packs, workflows and failure classification. */
+    static List<Release> sinceFormat4() throws IOException, URISyntaxException {
+        return all().stream().filter(each -> !each.toString().equals("3702339")).toList();
+    }
+
     Path wovenJar() {
         return folder.resolve("woven.jar");
     }

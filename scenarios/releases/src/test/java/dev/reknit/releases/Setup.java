@@ -36,6 +36,16 @@ final class Setup {
         return new String[] {LOCKS, "store.default.ship.to=site", "store.default.ship.maxLoss=0s"};
     }
 
+    static String[] compacted() {
+        return new String[] {
+            "store.default.maxLogBytes=131072",
+            "store.default.backup.to=backups",
+            "store.default.backup.every=24h",
+            "store.default.ship.to=site",
+            "store.default.ship.maxLoss=0s"
+        };
+    }
+
     static String[] quorum(String members) {
         return new String[] {"locks.type=quorum", "locks.members=" + members, "locks.lease=3s"};
     }

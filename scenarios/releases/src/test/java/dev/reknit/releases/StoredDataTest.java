@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The data that a release left when it was killed opens whole, and takes further writes. */
+@Tag("integration")
 class StoredDataTest {
     @TempDir
     Path folder;

@@ -8,9 +8,11 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Classes that a release wove run on this runtime. {@link StoredDataTest} runs the durable ones. */
+@Tag("integration")
 class WovenClassesTest {
     @EachRelease
     void policies_takeEffect(Release release, @TempDir Path folder) throws IOException {
@@ -31,6 +33,15 @@ class WovenClassesTest {
                             "backed up IllegalStateException before",
                             "leader true",
                             "locked true");
+        }
+    }
+
+    @SinceFormat4
+    void classificationAndNamedConfigurations_takeEffect(Release release, @TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("reknit.properties"), "reknit/configs/patient/Retry/maxRetries = 5");
+        try (Application application = new Application(release.wovenClasses(), folder)) {
+            assertThat(application.run("classified").lines())
+                    .containsExactly("classify 3 ready", "not idempotent 1 reset", "configured 6 down");
         }
     }
 
