@@ -11,19 +11,19 @@ import java.util.stream.Collectors;
 /** An artifact of the runtime, which is a module as well. Each brings those before it. */
 public enum RuntimePart {
     /** Policies about calls. */
-    POLICIES("policies", "Woven", "dev/reknit/runtime/"),
+    POLICIES("policies", "dev/reknit/runtime/Woven", "dev/reknit/runtime/"),
     /** Objects that are put back. */
-    STATE("state", "state/CheckpointGate", "dev/reknit/runtime/state/"),
+    STATE("state", "dev/reknit/runtime/state/CheckpointGate", "dev/reknit/runtime/state/"),
     /** Objects that survive a crash. */
     DURABLE(
             "durable",
-            "durable/DurableGate",
+            "dev/reknit/runtime/durable/DurableGate",
             "dev/reknit/runtime/encoding/",
             "dev/reknit/runtime/journal/",
             "dev/reknit/runtime/atomic/",
             "dev/reknit/runtime/durable/"),
     /** What applications name that do not choose. */
-    ALL("runtime", "all/RuntimeOpener");
+    ALL("runtime", "dev/reknit/runtime/all/RuntimeOpener");
 
     private final String name;
     private final String witness;
@@ -31,7 +31,7 @@ public enum RuntimePart {
 
     RuntimePart(String name, String witness, String... packages) {
         this.name = name;
-        this.witness = "dev/reknit/runtime/" + witness;
+        this.witness = witness;
         this.packages = List.of(packages);
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The source tree. */
 final class House {
@@ -47,6 +48,11 @@ final class House {
 
     /** The files whose names have one of these ends. */
     static List<Source> sources(String... ends) {
+        return sources(path -> List.of(ends).stream().anyMatch(path::endsWith));
+    }
+
+    /** The files whose paths match. */
+    static List<Source> sources(Predicate<String> selected) {
         Path root = root();
         List<Source> found = new ArrayList<>();
         try {
@@ -61,7 +67,7 @@ final class House {
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
                     String path = root.relativize(file).toString().replace('\\', '/');
-                    if (List.of(ends).stream().anyMatch(path::endsWith)) {
+                    if (selected.test(path)) {
                         found.add(new Source(path, Files.readAllLines(file, StandardCharsets.UTF_8)));
                     }
                     return FileVisitResult.CONTINUE;

@@ -27,7 +27,8 @@ final class Transactions {
             "Ljavax/ejb/TransactionAttribute;",
             "Lio/micronaut/transaction/annotation/Transactional;");
 
-    private static final String STARTER = "dev/reknit/spring/TransactionGuards";
+    /** A released class of the Spring Boot starter, so that every version of the starter has it. */
+    private static final String STARTER = "dev/reknit/spring/ReknitAutoConfiguration";
 
     /** What makes them run without one. */
     private static final Set<String> NONE = Set.of("NOT_SUPPORTED", "NEVER");
