@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ApiBoundaryTest {
     private static final List<Source> JAVA = House.sources(".java");
     private static final Pattern LIBRARY = Pattern.compile(
-            "(annotations|testkit|(runtime|extensions)/[^/]+)/src/main/java/.*|weaver/.*/ReknitPlugin.java");
+            "(annotations|testkit|(runtime|extensions)/[^/]+)/src/main/java\\d*/.*|weaver/.*/ReknitPlugin.java");
     private static final Map<Tier, String> TAGS =
             Map.of(Tier.SPI, "@apiNote SPI", Tier.LINKAGE, "@hidden Linkage", Tier.INTERNAL, "@hidden Internal");
 
@@ -35,7 +35,7 @@ class ApiBoundaryTest {
 
     /** A jar without a module descriptor exports all packages but those named {@code internal}. */
     private static boolean isExported(Source type, Map<String, String> descriptors) {
-        String descriptor = descriptors.get(type.path().replaceFirst("dev/reknit/.*", ""));
+        String descriptor = descriptors.get(type.path().replaceFirst("src/main/.*", "src/main/java/"));
         return descriptor == null
                 ? !type.path().contains("/internal/")
                 : descriptor.contains("exports " + nameOf(type).replaceFirst("\\.\\w+$", ";"));

@@ -1,0 +1,53 @@
+name: build
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  verify:
+    runs-on: ubuntu-24.04
+    # .ci/run installs Debian's packages as root. Ubuntu has Chromium only as a snap.
+    container:
+      image: debian:12
+      options: --init --shm-size 1g
+    timeout-minutes: 60
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install Java 17, Maven and PostgreSQL
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk postgresql procps
+      - uses: actions/checkout@v4
+      - name: Install Java 25
+        id: newer-java
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - name: Install micromamba, which .ci/run uses to install Gradle
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: Build and test
+        env:
+          JAVA_HOME: /usr/lib/jvm/java-17-openjdk-amd64
+          NEWER_JAVA: ${{ steps.newer-java.outputs.path }}
+        run: PATH="$JAVA_HOME/bin:$PATH" bash .ci/run -Pnewer-java "-Dnewer.java.home=$NEWER_JAVA"
+      - name: Keep the test reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: "**/target/surefire-reports"
