@@ -30,6 +30,8 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
         VirtualTime time = manual ? VirtualTime.manual() : VirtualTime.autoAdvancing();
         Session session = Session.begin(time, seed(context, settings));
         context.getStore(NAMESPACE).put(Session.class, session);
+        settings.filter(each -> each.verify() || !each.fallbackComparisons())
+                .ifPresent(each -> session.verify(each.fallbackComparisons()));
         if (IsolatedStores.isEnabled(context)) {
             session.isolateStores();
         }
@@ -49,7 +51,10 @@ public final class ReknitExtension implements BeforeEachCallback, AfterEachCallb
             if (unwoven != null) {
                 failure.addSuppressed(unwoven);
             }
-        } else if (settings(context).map(ReknitTest::leakCheck).orElse(true)) {
+            return;
+        }
+        session.checkVerified();
+        if (settings(context).map(ReknitTest::leakCheck).orElse(true)) {
             session.checkNothingLeft();
         }
     }

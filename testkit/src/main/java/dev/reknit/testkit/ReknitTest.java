@@ -55,4 +55,18 @@ public @interface ReknitTest {
      * runs after {@code @AfterEach}, unless the test has already failed.
      */
     boolean leakCheck() default true;
+
+    /**
+     * Whether each commit of a durable object is compared with the stored state, and each rollback with a deep copy
+     * from before the call. A difference fails the call with an {@link AssertionError} that names the path, and fails
+     * the test even if that is caught. Each call then takes time proportional to the whole state. If false, the system
+     * property {@code reknit/verify} applies.
+     */
+    boolean verify() default false;
+
+    /**
+     * Whether small states are also compared as a whole, as in production. That can hide a change which a large state
+     * would lose, so false lets a small test state stand for a large one. False implies {@link #verify}.
+     */
+    boolean fallbackComparisons() default true;
 }

@@ -4,6 +4,9 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Leasing;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.States;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.time.Watch;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +40,7 @@ final class Session {
     private final Breakers breakers;
     private final Environment.Binding binding;
     private @Nullable TemporaryStores stores;
+    private Environment.@Nullable Binding verification;
 
     private Session(VirtualTime time, long seed) {
         this.time = time;
@@ -66,6 +70,7 @@ final class Session {
     void end() {
         chaos.end();
         try (binding;
+                Environment.Binding verifying = verification;
                 TemporaryStores temporary = stores) {
             Reknit.shutdown(environment);
         }
@@ -73,6 +78,20 @@ final class Session {
 
     void isolateStores() {
         stores = new TemporaryStores(environment);
+    }
+
+    void verify(boolean withFallbacks) {
+        verification =
+                Verification.enable(environment, withFallbacks ? Verification.Level.ON : Verification.Level.STRICT);
+    }
+
+    /** Fails if a verification has failed, since the code under test may have caught that. */
+    void checkVerified() {
+        for (StoreEvent.Noticed each : events.of(StoreEvent.Noticed.class)) {
+            if (each.eventCode() == StoreCode.VERIFICATION_FAILED) {
+                throw new AssertionError("a call of the test failed its verification", each.failure());
+            }
+        }
     }
 
     long seed() {

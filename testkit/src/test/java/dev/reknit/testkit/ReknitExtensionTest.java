@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -49,6 +50,17 @@ class ReknitExtensionTest {
     void seedGivenIsNoNumber_saysWhatIsAllowed(JUnit junit) {
         assertThat(junit.failure("Seeded", "seven"))
                 .hasMessage("reknit.seed = \"seven\"; allowed: a whole number of 64 bits");
+    }
+
+    @Test
+    void verification_isSetForEachTest_andFailsItEvenIfCaught() {
+        assertThat(JUnit.SIX.run("Verifying").values())
+                .hasSize(3)
+                .allSatisfy(each -> assertThat(each).hasMessage("passed"));
+        assertThat(JUnit.SIX.failure("CatchesVerificationFailure"))
+                .isInstanceOf(AssertionError.class)
+                .cause()
+                .hasMessageContaining("Shop.sold differs");
     }
 
     @ParameterizedTest

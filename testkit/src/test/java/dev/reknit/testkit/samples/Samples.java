@@ -8,6 +8,7 @@ import dev.reknit.runtime.Leasing;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.testkit.Chaos;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitExtension;
@@ -95,6 +96,34 @@ public final class Samples {
         @Test
         void drawsAsSeeded(RandomGenerator random) {
             throw new IllegalStateException("drew " + random.nextLong());
+        }
+    }
+
+    @ReknitTest
+    static class Verifying {
+        @Test
+        void off() {
+            Assertions.assertFalse(Verification.isOn());
+        }
+
+        @Test
+        @ReknitTest(verify = true)
+        void on(Environment environment) {
+            Assertions.assertTrue(Verification.isOn() && Verification.allowsFallbacks(environment));
+        }
+
+        @Test
+        @ReknitTest(fallbackComparisons = false)
+        void strict(Environment environment) {
+            Assertions.assertTrue(Verification.isOn() && !Verification.allowsFallbacks(environment));
+        }
+    }
+
+    @ReknitTest(verify = true)
+    static class CatchesVerificationFailure {
+        @Test
+        void catches() {
+            Assertions.assertNotNull(Verification.failure("Shop.sell()", "Shop.sold", "Shop.sold differs", null));
         }
     }
 

@@ -161,12 +161,19 @@ public final class AtomicGate {
                 scope.failed(failure);
                 return;
             }
-            if (unit.rollBackStatements(outerChangesBefore)) {
-                scope.failed(failure);
-            } else {
-                unit.failedHalfway(site);
-                scope.succeeded();
+            try {
+                if (unit.rollBackStatements(outerChangesBefore)) {
+                    scope.failed(failure);
+                } else {
+                    unit.failedHalfway(site);
+                    scope.succeeded();
+                }
+            } finally {
+                leave(failure);
             }
+        }
+
+        private void leave(Throwable failure) {
             try {
                 unit.leave();
             } catch (RuntimeException unended) {

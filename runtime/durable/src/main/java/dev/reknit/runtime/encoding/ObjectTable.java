@@ -95,6 +95,11 @@ public final class ObjectTable extends Numbers {
 
         /** A call on another object has taken back what it had written, and is over; may wait. */
         default void takenBackByAnother() {}
+
+        /** Returns whether a graph is compared as a whole because it is small. */
+        default boolean allowsFallbacks() {
+            return true;
+        }
     }
 
     /** Creates an empty one whose keeper tells nobody. */
@@ -569,7 +574,7 @@ public final class ObjectTable extends Numbers {
 
     /** Whether all that has to be compared is so little that each call can do it. */
     public boolean comparesLittle() {
-        return others.places() <= FEW && compared <= LITTLE;
+        return others.places() <= FEW && compared <= LITTLE && marks.listener.allowsFallbacks();
     }
 
     private boolean isAsBefore(int place, Object object) {

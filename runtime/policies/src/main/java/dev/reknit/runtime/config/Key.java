@@ -57,7 +57,8 @@ public record Key(String type, String method, String parameters, String policy, 
             "reknit/metrics/exact",
             "reknit/telemetry",
             "reknit/threads/max",
-            "reknit/threads/most");
+            "reknit/threads/most",
+            "reknit/verify");
 
     /**
      * Takes a key apart. Whether there are such a class and method is not looked at.

@@ -124,6 +124,11 @@ public enum StoreCode implements Condition {
             "object shared by two durable objects is recovered as two copies",
             "class object other",
             "keep it in one and its key in the other, or make it durable itself"),
+    VERIFICATION_FAILED(
+            ERROR,
+            "verification found a change that was not saved or rolled back",
+            "path failure",
+            "change the state only in woven code on the calling thread, or mark the field @Ephemeral"),
     LARGE_PART_COPIED(
             WARN,
             "call copies a large part of the state for code that is not woven",

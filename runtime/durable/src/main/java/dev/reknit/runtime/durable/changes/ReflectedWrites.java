@@ -59,13 +59,15 @@ public final class ReflectedWrites {
      * @param last whether the object is given up then
      */
     void beforeFile(boolean last) {
-        auditNowOrLater(last || isSuspect() ? ALL : SMALL, this::convict);
+        if (isSuspect() || state.allowsFallbacks()) {
+            auditNowOrLater(last || isSuspect() ? ALL : SMALL, this::convict);
+        }
     }
 
     /** One in the log is. A scope may be open of whose writes nobody knows yet, so what is found proves nothing. */
     void beforeLogged() {
         boolean isOnlyCall = state.durable().effects() != null && !state.isOnlyHere() && HeldLocks.current() == null;
-        if (isSuspect() || (calls != state.durable().calls().count() && !isOnlyCall)) {
+        if (isSuspect() || (calls != state.durable().calls().count() && !isOnlyCall && state.allowsFallbacks())) {
             auditNowOrLater(isSuspect() ? ALL : TINY, state::found);
         }
     }

@@ -58,8 +58,9 @@ final class SecondLooks {
         SecondLook at = ofLog;
         if (at != null) {
             ofLog = null;
-            at.lookAtKeys(foundKey);
-            at.goOn(Long.MAX_VALUE, isChanged, found);
+            boolean reports = state.allowsFallbacks(); // It also finds a missed change of an object just written.
+            at.lookAtKeys(reports ? foundKey : (collection, key) -> {});
+            at.goOn(Long.MAX_VALUE, isChanged, reports ? found : any -> {});
         }
     }
 

@@ -14,6 +14,7 @@ import dev.reknit.runtime.encoding.SecondLook;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.state.collections.SpliceRecorder;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,6 +185,11 @@ public final class UnsavedState implements ObjectTable.Listener {
             changed.changed(hashTable);
             reordered = true;
         }
+    }
+
+    @Override
+    public boolean allowsFallbacks() {
+        return Verification.allowsFallbacks(durable.store().environment());
     }
 
     @Override

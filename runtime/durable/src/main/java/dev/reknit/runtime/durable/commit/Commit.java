@@ -10,6 +10,7 @@ import dev.reknit.runtime.journal.CommitRecord;
 import dev.reknit.runtime.journal.ObjectLog;
 import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.RecordWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -92,6 +93,13 @@ final class Commit implements RecordWriter {
                             busy);
                 }
             }
+        }
+    }
+
+    /** Checks the encoded changes of a call, if {@link Verification} is on. */
+    void verify(Object call) {
+        if (Verification.isOn()) {
+            members.forEach(each -> CommitVerification.check(call, each.durable, each.changes()));
         }
     }
 

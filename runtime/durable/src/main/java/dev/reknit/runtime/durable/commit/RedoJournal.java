@@ -145,6 +145,9 @@ public final class RedoJournal implements EffectLogging, CallJournal {
     private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
         try {
             commit.encode();
+            if (label.length > 0) {
+                commit.verify(Objects.requireNonNull(current).method());
+            }
             if (flags == 0 && arguments.length == 0 && commit.isEmpty()) {
                 commit.skip();
                 return false;

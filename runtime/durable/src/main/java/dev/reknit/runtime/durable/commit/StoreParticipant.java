@@ -124,6 +124,7 @@ final class StoreParticipant implements LogParticipant {
         objects.forEach(each -> checkShared(unit, each));
         try {
             store.store().checkAvailable();
+            commit.verify(unit);
             objects.forEach(DurableObject::saveReferred);
             if (stores.isEmpty()) {
                 position = commit.append(0, CommitRecord.labelOf(unit.toString()), Commit.NONE);

@@ -13,6 +13,7 @@ import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.Undo;
 import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.state.Verification;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -73,9 +74,22 @@ public final class UnitChanges implements ChangedObjects {
         if (found.anyPart) {
             found.joinThoseThatMayHaveNew();
         }
+        if (Verification.isOn()) {
+            found.verifyUnchanged();
+        }
         unit.changed(changed.size());
         if (Environment.current().wants(AtomicEvent.Committed.class)) {
             unit.describe(changed.stream().map(DurableObject::toString).collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** An object whose change was missed takes no part in the commit. One with older unsaved changes is verified later. */
+    private void verifyUnchanged() {
+        for (DurableObject each : locked) {
+            UnsavedState state = each.unsaved();
+            if (!changed.contains(each) && each.saves() && state.hasCheckpoint() && !state.mayHaveNew()) {
+                CommitVerification.check(unit, each, null);
+            }
         }
     }
 

@@ -1,0 +1,140 @@
+package dev.reknit.runtime.durable.commit;
+
+import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
+import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
+import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.durable.lifecycle.ObjectSource;
+import dev.reknit.runtime.durable.pack.PackLeases;
+import dev.reknit.runtime.durable.pack.PackedObject;
+import dev.reknit.runtime.encoding.GraphDecoding;
+import dev.reknit.runtime.encoding.StateOwner;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one commit in the {@linkplain Verification verification mode}. It reads the object's newest checkpoint and its
+ * records from the store, applies the record that is about to be appended, and decodes the result. So a wrong record is
+ * never written. The caller holds the object's lock.
+ */
+final class CommitVerification {
+
+    /** The thread that writes checkpoints may merge or prune files while they are read. */
+    private static final int ATTEMPTS = 5;
+
+    private final DurableObject durable;
+    private final List<Chunk> chunks = new ArrayList<>();
+    private long root;
+
+    private record Chunk(int type, byte[] bytes) {}
+
+    private CommitVerification(DurableObject durable) {
+        this.durable = durable;
+    }
+
+    /**
+     * Checks an object, unless it logs commands, whose effects are not stored.
+     *
+     * @param pending the encoded changes; null if the call commits none
+     * @throws AssertionError if recovery would find another state
+     * @throws StoreException if the store cannot be read
+     */
+    static void check(Object call, DurableObject durable, @Nullable EncodedCheckpoint pending) {
+        Object self = durable.object();
+        if (self == null || durable.effects() == null) {
+            return;
+        }
+        CommitVerification stored = new CommitVerification(durable);
+        try {
+            if ((pending != null && pending.base() == 0) || stored.read()) {
+                if (pending != null) {
+                    pending.records().forEach(stored::add);
+                    stored.root = pending.root();
+                }
+                Verification.checkCommit(call, self, others -> stored.decode(self, others));
+            }
+        } catch (StateReadException unreadable) {
+            String path = self.getClass().getSimpleName();
+            throw Verification.failure(
+                    call, path, "recovery of " + durable + " would fail (" + unreadable.getMessage() + ")", unreadable);
+        }
+    }
+
+    /** Returns false if the store has failed; appending then decides whether the call goes on without it. */
+    private boolean read() {
+        for (int attempt = 1; durable.store().store().failure() == null; attempt++) {
+            try (PackLeases.Lease lease = durable.store().contents().leases().acquire()) {
+                read(durable.store().contents().source(durable.identity(), lease.packs()));
+                return true;
+            } catch (StoreException | StateReadException changing) {
+                if (attempt == ATTEMPTS) {
+                    throw changing;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void read(ObjectSource source) {
+        chunks.clear();
+        LoggedCheckpoints log = new LoggedCheckpoints(source.logged(), readBase(source), chunks::clear, this::add);
+        log.read(source, durable.store().store());
+        root = log.isAny() ? log.root() : root;
+        long needed = durable.unsaved().baseline().position();
+        if (log.gap() != 0 || log.position() < needed) {
+            throw new StateReadException("its records end at position " + log.position() + " instead of " + needed);
+        }
+    }
+
+    /** Reads the newest checkpoint or packed image, and returns its position; 0 if there is none. */
+    private long readBase(ObjectSource source) {
+        for (StoredCheckpoint file : source.files()) {
+            List<StoredCheckpoint> chain = source.continues(file) ? source.chain(file) : null;
+            if (chain != null) {
+                chain.forEach(each -> source.read(each, this::add));
+                root = file.header().root();
+                return file.position();
+            }
+        }
+        PackedObject packed = source.packed();
+        PackedObject.Image image = packed == null ? null : packed.image();
+        if (packed == null || image == null) {
+            return 0;
+        }
+        image.forEach(this::add);
+        root = image.root();
+        return packed.floor();
+    }
+
+    private void add(int type, byte[] bytes) {
+        chunks.add(new Chunk(type, bytes));
+    }
+
+    private Map<String, @Nullable Object> decode(Object self, List<Object> others) {
+        GraphDecoding decoding = new GraphDecoding(durable.types().with((type, key) -> find(others, type, key)));
+        chunks.forEach(each -> decoding.record(each.type, each.bytes));
+        return decoding.readFields(self, root);
+    }
+
+    /** Resolves a reference without loading anything. */
+    private static Object find(List<Object> others, Class<?> type, @Nullable String key) {
+        for (Object each : others) {
+            if (type.isInstance(each)
+                    && InstanceLock.of(each).listener() instanceof StateOwner owner
+                    && Objects.equals(owner.key(), key)) {
+                return each;
+            }
+        }
+        return new StaleReference(type.getName(), key);
+    }
+
+    /** Stands for a durable object that only the stored state refers to. */
+    private record StaleReference(String type, @Nullable String key) {}
+}

@@ -1,0 +1,279 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.runtime.state.DeepCopy.Form;
+import dev.reknit.runtime.state.DeepCopy.Member;
+import dev.reknit.runtime.state.DeepCopy.Node;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the nearest difference between two {@linkplain DeepCopy deep copies}. It walks both breadth-first, and assumes
+ * that a pair is equal when it meets it again, so cycles end. The elements of unordered collections are paired by a
+ * shallow hash, and by a trial comparison where that is ambiguous.
+ *
+ * <p>Two kinds of differences are expected, and ignored: the values that a constructor sets through final fields, which
+ * recovery does not replace, and the caches of library objects. Those are transient fields that are null in one copy,
+ * and all internals of objects that have the same hash and text.
+ */
+final class CopyComparison {
+
+    private static final int HASH_DEPTH = 3;
+    private static final int MAX_HASHED_ELEMENTS = 16;
+    private static final int MAX_KEY_LENGTH = 40;
+
+    /** Whether both copies are of the same objects, as around a rollback. */
+    private final boolean inPlace;
+
+    /** The comparison that this one is a trial of. */
+    private final @Nullable CopyComparison outer;
+
+    private final Deque<Place> open = new ArrayDeque<>();
+    private final Set<List<Node>> met = new HashSet<>();
+
+    /** The counterpart of each woven object of either copy, which shows whether both share the same objects. */
+    private final Map<Node, Node> partners = new HashMap<>();
+
+    /** A path, with descriptions of its two values. */
+    record Difference(String path, String actual, String expected) {}
+
+    /**
+     * A pair of nodes, and how it was reached.
+     *
+     * @param constructed whether only final fields lead here from a durable object
+     * @param internal whether it lies within library objects that are known to be equal
+     * @param guessed whether another pairing of some elements on the way might fit as well
+     */
+    private record Place(
+            @Nullable Place parent,
+            String step,
+            Node actual,
+            Node expected,
+            boolean constructed,
+            boolean internal,
+            boolean guessed) {
+
+        Place next(String name, Node one, Node other, boolean isFixed) {
+            boolean within = (internal && !one.isOwn) || (one.summary != null && one.summary.equals(other.summary));
+            return new Place(this, name, one, other, constructed && isFixed, within, guessed);
+        }
+
+        Place asGuess() {
+            return new Place(parent, step, actual, expected, constructed, internal, true);
+        }
+
+        @Nullable
+        Difference differs(String one, String other) {
+            if (internal || (constructed && parent != null && !isMutable(actual))) {
+                return null;
+            }
+            Deque<String> steps = new ArrayDeque<>();
+            for (Place each = this; each != null; each = each.parent) {
+                steps.push(each.step);
+            }
+            return new Difference(String.join("", steps), one, one.equals(other) ? "another one" : other);
+        }
+
+        @Nullable
+        Difference differs() {
+            return differs(describe(actual), describe(expected));
+        }
+    }
+
+    private CopyComparison(boolean inPlace, @Nullable CopyComparison outer) {
+        this.inPlace = inPlace;
+        this.outer = outer;
+    }
+
+    /** Returns null if the copies are equal. */
+    static @Nullable Difference of(DeepCopy actual, DeepCopy expected, boolean inPlace) {
+        String root = actual.root().getClass().getSimpleName();
+        return new CopyComparison(inPlace, null)
+                .run(new Place(null, root, actual.top(), expected.top(), !inPlace, false, false));
+    }
+
+    private @Nullable Difference run(Place start) {
+        open.add(start);
+        Difference found = null;
+        while (found == null && !open.isEmpty()) {
+            found = compare(open.remove());
+        }
+        return found;
+    }
+
+    private @Nullable Difference compare(Place place) {
+        Node actual = place.actual;
+        Node expected = place.expected;
+        if (actual.form == Form.OPAQUE && !inPlace) {
+            return null;
+        }
+        if (actual.form != expected.form || !Objects.equals(actual.value, expected.value)) {
+            return place.differs();
+        }
+        if (actual.form == Form.OPAQUE || actual.form == Form.DURABLE) {
+            return actual.object == expected.object ? null : place.differs();
+        }
+        if (actual.form == Form.VALUE || !isFirstMeeting(List.of(actual, expected))) {
+            return null;
+        }
+        Difference identity = compareIdentity(place);
+        if (identity != null) {
+            return identity;
+        }
+        if (actual.fields.size() != expected.fields.size() || actual.elements.size() != expected.elements.size()) {
+            return place.differs();
+        }
+        for (int i = 0; i < actual.fields.size(); i++) {
+            Member field = actual.fields.get(i);
+            boolean isEntry = actual.object == null;
+            String step = isEntry && i == 1 ? "" : "." + field.name();
+            Node other = expected.fields.get(i).node();
+            boolean isLazy = field.isTransient() && (field.node().object == null || other.object == null);
+            if (!isLazy) {
+                open.add(place.next(step, field.node(), other, field.isFinal()));
+            }
+        }
+        if (actual.ordered && expected.ordered) {
+            for (int i = 0; i < actual.elements.size(); i++) {
+                open.add(element(place, i, expected.elements.get(i)));
+            }
+        } else {
+            pairElements(place);
+        }
+        return null;
+    }
+
+    private boolean isFirstMeeting(List<Node> pair) {
+        for (CopyComparison each = outer; each != null; each = each.outer) {
+            if (each.met.contains(pair)) {
+                return false;
+            }
+        }
+        return met.add(pair);
+    }
+
+    private @Nullable Difference compareIdentity(Place place) {
+        if (!(place.actual.object instanceof Marked && place.expected.object instanceof Marked)) {
+            return null;
+        }
+        if (inPlace) {
+            return place.actual.object == place.expected.object ? null : place.differs();
+        }
+        if (place.guessed) {
+            return null;
+        }
+        if (partners.putIfAbsent(place.actual, place.expected) != null) {
+            return place.differs("an object that is also referred to elsewhere", "a separate copy");
+        }
+        return partners.putIfAbsent(place.expected, place.actual) == null
+                ? null
+                : place.differs("a separate object", "one that is also referred to elsewhere");
+    }
+
+    private static Place element(Place place, int index, Node expected) {
+        Node actual = place.actual.elements.get(index);
+        String step = place.actual.form == Form.MAP ? key(actual.fields.get(0).node()) : String.valueOf(index);
+        return place.next("[" + step + "]", actual, expected, !isMutable(place.actual));
+    }
+
+    /** Elements without a match are paired with each other last, which yields the path to their difference. */
+    private void pairElements(Place place) {
+        Map<Integer, List<Node>> candidates = new HashMap<>();
+        for (Node each : place.expected.elements) {
+            candidates
+                    .computeIfAbsent(hash(place, each), any -> new LinkedList<>())
+                    .add(each);
+        }
+        Set<Integer> ambiguous = new HashSet<>();
+        List<Integer> unmatched = new ArrayList<>();
+        for (int i = 0; i < place.actual.elements.size(); i++) {
+            int hash = hash(place, place.actual.elements.get(i));
+            List<Node> alike = candidates.getOrDefault(hash, List.of());
+            if (alike.size() > 1) {
+                ambiguous.add(hash);
+            }
+            if (alike.size() == 1 && !ambiguous.contains(hash)) {
+                open.add(element(place, i, alike.remove(0)));
+            } else if (!takeMatch(place, i, alike)) {
+                unmatched.add(i);
+            }
+        }
+        List<Node> left = candidates.values().stream().flatMap(List::stream).toList();
+        for (int i = 0; i < unmatched.size(); i++) {
+            open.add(element(place, unmatched.get(i), left.get(i)).asGuess());
+        }
+    }
+
+    private boolean takeMatch(Place place, int index, List<Node> candidates) {
+        for (ListIterator<Node> all = candidates.listIterator(); all.hasNext(); ) {
+            Place trial = element(place, index, all.next()).asGuess();
+            if (new CopyComparison(inPlace, this).run(trial) == null) {
+                all.remove();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int hash(Place collection, Node element) {
+        return hash(collection.actual.form == Form.MAP ? element.fields.get(0).node() : element, HASH_DEPTH);
+    }
+
+    private int hash(Node node, int depth) {
+        if (node.form == Form.DURABLE || (inPlace && node.object instanceof Marked)) {
+            return System.identityHashCode(node.object);
+        }
+        int hash = Objects.hashCode(node.value) + node.elements.size();
+        if (depth > 0 && node.summary == null) {
+            for (Member each : node.fields) {
+                hash = 31 * hash + hash(each.node(), depth - 1);
+            }
+            for (int i = 0; node.elements.size() <= MAX_HASHED_ELEMENTS && i < node.elements.size(); i++) {
+                hash += hash(node.elements.get(i), depth - 1);
+            }
+        }
+        return hash;
+    }
+
+    /** Returns whether recovery fills an object in a final field, instead of leaving it as it was constructed. */
+    private static boolean isMutable(Node node) {
+        Object object = node.object;
+        if (object == null || node.form == Form.VALUE) {
+            return object != null && CopyRules.isCopied(object);
+        }
+        String type = object.getClass().getName();
+        return !type.contains("Immutable") && !type.contains("$Singleton") && !type.contains("$Empty");
+    }
+
+    private static String key(Node key) {
+        String text = key.form == Form.VALUE ? String.valueOf(key.value) : describe(key);
+        return text.length() > MAX_KEY_LENGTH ? text.substring(0, MAX_KEY_LENGTH) + "..." : text;
+    }
+
+    /** Leaves out the text of a value, which may be confidential. */
+    private static String describe(Node node) {
+        Object object = node.object;
+        if (node.value instanceof DeepCopy.Unreadable unreadable) {
+            return "an object that throws " + unreadable.failure() + " when it is read";
+        }
+        if (object instanceof String text) {
+            return "a String of length " + text.length();
+        }
+        if (object == null || object instanceof Number || JdkContents.isPlain(object)) {
+            return String.valueOf(node.value);
+        }
+        return switch (node.form) {
+            case LIST, SET, MAP -> "a collection of size " + node.elements.size();
+            default -> "a " + object.getClass().getSimpleName();
+        };
+    }
+}

@@ -1,0 +1,314 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.Redundant;
+import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.internal.Host;
+import java.io.Serializable;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.Buffer;
+import java.security.CodeSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.DelayQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable picture of everything that an object's state consists of, for {@link Verification}.
+ *
+ * <p>It uses no mark, undo log, codec or serializer, so that their defects cannot hide each other. Collections are read
+ * through their public methods, and other objects by reflection. A library class that defines its serialized form
+ * usually keeps its contents in transient fields, so these are read, too.
+ */
+final class DeepCopy {
+
+    private static final String OWN_COLLECTIONS = DeepCopy.class.getPackageName() + ".collections";
+
+    private static final ClassValue<Layout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected Layout computeValue(Class<?> type) {
+            return Layout.of(type);
+        }
+    };
+
+    private final Object root;
+    private final @Nullable Map<String, @Nullable Object> rootFields;
+    private final String application;
+    private final Map<Object, Node> nodes = new IdentityHashMap<>();
+    private final Deque<Node> unread = new ArrayDeque<>();
+    private final List<Object> durables = new ArrayList<>();
+    private final Node top;
+
+    enum Form {
+        /** Compared by {@link Node#value}. */
+        VALUE,
+        /** A lock, lambda or service, whose contents are not state. */
+        OPAQUE,
+        /** Another durable object. */
+        DURABLE,
+        OBJECT,
+        LIST,
+        SET,
+        MAP
+    }
+
+    /** One object. The elements of a map are nodes with the two fields {@code key} and {@code value}. */
+    static final class Node {
+        final @Nullable Object object;
+        final List<Member> fields = new ArrayList<>(0);
+        final List<Node> elements = new ArrayList<>(0);
+        Form form = Form.OBJECT;
+        boolean ordered;
+
+        /** For a value its contents; for an object the name of its class. */
+        @Nullable
+        Object value;
+
+        /** Whether its class is the application's. */
+        boolean isOwn;
+
+        /** The hash and text of a library object, which do not depend on its caches; null if it defines none. */
+        @Nullable
+        String summary;
+
+        Node(@Nullable Object object) {
+            this.object = object;
+        }
+    }
+
+    record Member(String name, boolean isFinal, boolean isTransient, Node node) {
+        Member(String name, boolean isFinal, Node node) {
+            this(name, isFinal, false, node);
+        }
+    }
+
+    /**
+     * A class that is not of the JDK.
+     *
+     * @param fields including the transient ones
+     * @param source the jar or folder of the class
+     * @param formSource that of the class which defines its serialized form; null if it has the default one
+     */
+    private record Layout(
+            List<Field> fields, String source, @Nullable String formSource, boolean hasSummary) {
+
+        static Layout of(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            String formSource = null;
+            for (Class<?> each = type; !TypeRules.isJdk(each); each = each.getSuperclass()) {
+                OpenPackages.share(each);
+                Arrays.stream(each.getDeclaredFields()).filter(Layout::isData).forEach(fields::add);
+                formSource = Serializable.class.isAssignableFrom(type) && definesForm(each) ? source(each) : formSource;
+            }
+            return new Layout(
+                    fields,
+                    source(type),
+                    formSource,
+                    JdkContents.overrides(type, "hashCode") && JdkContents.overrides(type, "toString"));
+        }
+
+        private static boolean isData(Field field) {
+            return !Modifier.isStatic(field.getModifiers())
+                    && !field.getName().startsWith("reknit$")
+                    && !field.isAnnotationPresent(Ephemeral.class)
+                    && !field.isAnnotationPresent(Redundant.class)
+                    && field.trySetAccessible();
+        }
+
+        private static String source(Class<?> type) {
+            CodeSource source = type.getProtectionDomain().getCodeSource();
+            return source == null ? "" : String.valueOf(source.getLocation());
+        }
+
+        private static boolean definesForm(Class<?> type) {
+            return Arrays.stream(type.getDeclaredMethods())
+                    .anyMatch(each -> each.getName().matches("writeObject|writeReplace|writeExternal"));
+        }
+    }
+
+    /**
+     * Copies a state. The caller has paused the undo log.
+     *
+     * @param rootFields replace the fields of the root, by {@code declaringClass.name}; null to read its own
+     */
+    DeepCopy(Object root, @Nullable Map<String, @Nullable Object> rootFields) {
+        this.root = root;
+        this.rootFields = rootFields;
+        Class<?> type = GeneratedClasses.bean(root.getClass());
+        application = type.isArray() || TypeRules.isJdk(type) ? "" : LAYOUTS.get(type).source;
+        top = node(root);
+        while (!unread.isEmpty()) {
+            read(unread.remove());
+        }
+    }
+
+    Object root() {
+        return root;
+    }
+
+    Node top() {
+        return top;
+    }
+
+    /** Returns the other durable objects that the state refers to. */
+    List<Object> durables() {
+        return durables;
+    }
+
+    private Node node(@Nullable Object object) {
+        if (object == null || JdkContents.isPlain(object)) {
+            return value(new Node(object), object);
+        }
+        return nodes.computeIfAbsent(object, any -> {
+            Node node = new Node(object);
+            unread.add(node);
+            return node;
+        });
+    }
+
+    private static Node value(Node node, @Nullable Object value) {
+        node.form = Form.VALUE;
+        node.value = value;
+        return node;
+    }
+
+    private void read(Node node) {
+        try {
+            read(node, Objects.requireNonNull(node.object));
+        } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
+            value(node, new Unreadable(unreadable.getClass().getName()));
+        }
+    }
+
+    /** The value of an object whose methods throw, such as a collection that was recovered without its table. */
+    record Unreadable(String failure) {}
+
+    private void read(Node node, Object object) throws IllegalAccessException {
+        Class<?> type = object.getClass();
+        if (type.isArray()) {
+            readArray(node, object);
+        } else if (TypeRules.isJdk(type) || type.getPackageName().equals(OWN_COLLECTIONS)) {
+            if (!readCollection(node, object) && !readHolder(node, object)) {
+                value(node, JdkContents.of(object));
+                node.form = node.value == null ? Form.OPAQUE : Form.VALUE;
+            }
+        } else if (object != root && isDurable(object)) {
+            node.form = Form.DURABLE;
+            durables.add(object);
+        } else if (object != root && (type.isHidden() || TypeRules.find(type) != null || Host.isComponent(object))) {
+            node.form = Form.OPAQUE;
+        } else {
+            readObject(node, object, GeneratedClasses.bean(type));
+        }
+    }
+
+    private static boolean isDurable(Object object) {
+        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
+        return lock != null && lock.listener() != null;
+    }
+
+    private void readArray(Node node, Object array) {
+        node.form = Form.LIST;
+        node.ordered = true;
+        for (int i = 0; i < Array.getLength(array); i++) {
+            node.elements.add(node(Array.get(array, i)));
+        }
+    }
+
+    private boolean readCollection(Node node, Object object) {
+        if (object instanceof Map<?, ?> map) {
+            node.form = Form.MAP;
+            node.ordered = map instanceof SortedMap || map instanceof LinkedHashMap;
+            map.forEach((key, value) -> node.elements.add(entry(new Node(null), key, value)));
+        } else if (object instanceof Collection<?> all) {
+            node.form = all instanceof List || all instanceof Queue ? Form.LIST : Form.SET;
+            node.ordered =
+                    node.form == Form.LIST ? !isHeap(all) : all instanceof SortedSet || all instanceof LinkedHashSet;
+            all.forEach(each -> node.elements.add(node(each)));
+        }
+        return node.form != Form.OBJECT;
+    }
+
+    private static boolean isHeap(Collection<?> queue) {
+        for (Class<?> each = queue.getClass(); each != null; each = each.getSuperclass()) {
+            if (each == DelayQueue.class || each.getName().contains("Priority")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Node entry(Node entry, @Nullable Object key, @Nullable Object value) {
+        entry.fields.add(new Member("key", true, node(key)));
+        entry.fields.add(new Member("value", true, node(value)));
+        return entry;
+    }
+
+    private boolean readHolder(Node node, Object object) {
+        if (object instanceof Optional<?> optional) {
+            node.fields.add(new Member("value", true, node(optional.orElse(null))));
+        } else if (object instanceof AtomicReference<?> reference) {
+            node.fields.add(new Member("value", false, node(reference.get())));
+        } else if (object instanceof Map.Entry<?, ?> entry) {
+            entry(node, entry.getKey(), entry.getValue());
+        } else if (object instanceof AtomicReferenceArray<?> array) {
+            for (int i = 0; i < array.length(); i++) {
+                node.fields.add(new Member(String.valueOf(i), false, node(array.get(i))));
+            }
+        } else if (object instanceof Buffer buffer && buffer.hasArray()) {
+            node.fields.add(new Member("array", true, node(buffer.array())));
+            node.fields.add(new Member("position", false, node(buffer.position())));
+            node.fields.add(new Member("limit", false, node(buffer.limit())));
+        }
+        return !node.fields.isEmpty();
+    }
+
+    private void readObject(Node node, Object object, Class<?> type) throws IllegalAccessException {
+        Layout layout = LAYOUTS.get(type);
+        boolean isForeign = !layout.source.equals(application);
+        boolean hasContents = (object != root || rootFields == null) && readCollection(node, object);
+        if (hasContents && isForeign) {
+            return;
+        }
+        node.value = type.getName();
+        boolean isLibrary = layout.formSource != null && !layout.formSource.equals(application);
+        node.isOwn = !isLibrary && (!isForeign || object instanceof Marked);
+        node.summary = isLibrary && layout.hasSummary ? summary(object) : null;
+        for (Field each : layout.fields) {
+            boolean isTransient = Modifier.isTransient(each.getModifiers());
+            if (isLibrary || !isTransient) {
+                Object value = object == root && rootFields != null
+                        ? rootFields.get(each.getDeclaringClass().getName() + '.' + each.getName())
+                        : each.get(object);
+                node.fields.add(
+                        new Member(each.getName(), Modifier.isFinal(each.getModifiers()), isTransient, node(value)));
+            }
+        }
+    }
+
+    private static @Nullable String summary(Object object) {
+        try {
+            return object.hashCode() + " " + object;
+        } catch (RuntimeException | StackOverflowError unreadableOrCyclic) {
+            return null;
+        }
+    }
+}
