@@ -69,7 +69,8 @@ class DurableTutorialTest {
     private String run(List<String> words) throws Exception {
         return switch (words.get(0)) {
             case "mvn" -> build();
-            case "java" -> startServer();
+            case "java" ->
+                startServer(words.stream().filter(each -> each.startsWith("-D")).toList());
             case "curl" -> request(words.contains("POST") ? "POST" : "GET", words.get(words.size() - 1));
             case "kill" -> kill(words.contains("-9"));
             case "reknit" -> reknit(words.subList(1, words.size()));
@@ -96,8 +97,8 @@ class DurableTutorialTest {
         return "";
     }
 
-    private String startServer() throws IOException {
-        server = java("Server", List.of("0"));
+    private String startServer(List<String> options) throws IOException {
+        server = java(options, "Server", List.of("0"));
         String line = server.inputReader().readLine();
         assertThat(line).as(errors()).isNotNull();
         port = line.substring(line.lastIndexOf(' ') + 1);
@@ -124,13 +125,13 @@ class DurableTutorialTest {
     }
 
     private String reknit(List<String> arguments) throws Exception {
-        Process command = java(Reknit.class.getName(), arguments);
+        Process command = java(List.of(), Reknit.class.getName(), arguments);
         String printed = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(command.waitFor()).as(printed + errors()).isZero();
         return printed;
     }
 
-    private Process java(String main, List<String> arguments) throws IOException {
+    private Process java(List<String> options, String main, List<String> arguments) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -138,6 +139,7 @@ class DurableTutorialTest {
                 "-cp",
                 woven + File.pathSeparator + CLASS_PATH,
                 main);
+        builder.command().addAll(1, options);
         builder.command().addAll(arguments);
         builder.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
         return builder.directory(folder.toFile())

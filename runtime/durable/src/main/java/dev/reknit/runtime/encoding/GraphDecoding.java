@@ -5,6 +5,8 @@ import dev.reknit.runtime.internal.Host;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,6 +70,9 @@ public final class GraphDecoding {
 
     private final BitSet lenientSlots = new BitSet();
 
+    /** Whether objects are notified that they were recovered. */
+    private boolean notifies = true;
+
     /** Creates one that may make objects of some classes. */
     public GraphDecoding(StateTypes types) {
         this.types = types;
@@ -112,6 +117,39 @@ public final class GraphDecoding {
             finish();
             return root;
         });
+    }
+
+    /**
+     * Decodes the fields of a durable object without changing it, and calls no {@link dev.reknit.AfterRecovery} method.
+     *
+     * @param live stands for the object in references to it
+     * @return the values by {@code declaringClass.name}
+     * @throws StateReadException if they cannot be decoded
+     */
+    public Map<String, @Nullable Object> readFields(Object live, long number) {
+        int slot = stored.slot(number);
+        Descriptor type = stored.typeOf(slot).descriptor;
+        Map<Shape.Field, String> names = new IdentityHashMap<>();
+        type.levels()
+                .forEach(level -> level.fields().forEach(each -> names.put(each, level.name() + '.' + each.name())));
+        Map<String, @Nullable Object> values = new HashMap<>();
+        slots.objects[slot] = live;
+        settled.set(slot);
+        notifies = false;
+        Object unused = ApplicationCode.run(() -> {
+            StateReader.Place place = reader.leave();
+            reader.enter(stored.part(slots.parts[slot]), slots.places[slot], slots.ends[slot], -1);
+            reader.begin(StoredClass.NONE);
+            for (Shape.Field each : type.fields()) {
+                lenient = true; // It may be a field that the class has no more.
+                values.put(names.get(each), reader.boxed(each.letter()));
+            }
+            lenient = false;
+            reader.goBack(place);
+            finish();
+            return live;
+        });
+        return values;
     }
 
     /** The arguments of a call, which stand before the objects that they refer to. */
@@ -378,7 +416,7 @@ public final class GraphDecoding {
                 settled.set(i);
                 Settling settling = Settling.of(made.getClass());
                 converted |= settling.convert(made, given.get(i));
-                if (made != root && settling.asks()) {
+                if (notifies && made != root && settling.asks()) {
                     recovered.add(made);
                 }
             }

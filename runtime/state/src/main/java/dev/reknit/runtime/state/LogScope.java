@@ -61,6 +61,12 @@ final class LogScope extends Scope {
     /** Null until something is touched. */
     private @Nullable ScopeTouches touches;
 
+    /** In the verification mode, the objects as a rollback has to leave them; else null. */
+    private @Nullable List<DeepCopy> expected;
+
+    /** The failure of that verification, which is thrown when the scope has ended. */
+    private @Nullable AssertionError unverified;
+
     LogScope(UndoLog log, int depth) {
         this.log = log;
         this.depth = depth;
@@ -143,6 +149,9 @@ final class LogScope extends Scope {
 
     private Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
         try {
+            if (Verification.isOn()) {
+                expect(plan, self, arguments);
+            }
             opening = true;
             look(plan, self, arguments);
             opening = false;
@@ -153,6 +162,27 @@ final class LogScope extends Scope {
         } catch (Throwable failure) {
             end();
             throw failure;
+        }
+    }
+
+    /** An atomic call keeps each lock that it takes, so all its scopes have to restore a durable object locked here. */
+    private void expect(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
+        List<DeepCopy> copies = new ArrayList<>();
+        expected = copies;
+        if (self != null) {
+            copies.add(Verification.copy(self));
+        }
+        for (int i = 0; log.unit() != null && listener() != null && heldBefore == 0 && i < depth; i++) {
+            List<DeepCopy> outer = log.scope(i).expected;
+            if (outer != null) {
+                outer.addAll(copies);
+            }
+        }
+        for (int i = 0; arguments != null && i < arguments.length; i++) {
+            Object each = arguments[i];
+            if (each != null && (plan.arguments() || (lock == null && each instanceof Tracked))) {
+                copies.add(Verification.copy(each));
+            }
         }
     }
 
@@ -534,6 +564,9 @@ final class LogScope extends Scope {
     private void restore(CheckpointPlan plan, @Nullable Throwable failure) {
         List<RestoreFailure> damages = new ArrayList<>(0);
         int restored = undo(damages);
+        if (expected != null) {
+            unverified = Verification.checkRollback(plan.site(), expected, failure);
+        }
         if (!damages.isEmpty() && failure != null) {
             RestoreFailure.attach(failure, RestoreFailure.exception(plan.site(), damages));
         }
@@ -640,6 +673,11 @@ final class LogScope extends Scope {
         lock = null;
         copied = null;
         wrappers = null;
+        AssertionError wrong = unverified;
+        if (expected != null) {
+            expected = null;
+            unverified = null;
+        }
         log.close(outerEpoch, outerNewborn);
         if (depth == 0) {
             if (held != null) {
@@ -648,6 +686,9 @@ final class LogScope extends Scope {
             log.ended();
         } else if (held != null) {
             log.leave(held, heldBefore);
+        }
+        if (wrong != null) {
+            throw wrong;
         }
     }
 
