@@ -35,7 +35,7 @@
         <module>extensions</module>
         <module>distribution</module>
         <!-- Not published, but Maven resolves it as a test dependency of reknit-jdbc even when tests are skipped. -->
-        <module>samples/postgres</module>
+        <module>scenarios/postgres</module>
     </modules>
 
     <properties>
@@ -54,11 +54,18 @@
         <argLine></argLine>
         <!-- Coverage: -Djacoco.skip=false; reports in target/site/jacoco. -->
         <jacoco.skip>true</jacoco.skip>
-        <!-- Whether the long proofs are run; see the profile. -->
+        <!-- The test tiers of CONTRIBUTING.md. A module with only integration tests sets unit.phase to none and
+             integration.groups to nothing. An execution in slow.phase runs only with -Pslow. -->
+        <unit.phase>test</unit.phase>
+        <integration.phase>integration-test</integration.phase>
+        <integration.groups>integration</integration.groups>
+        <slow.phase>none</slow.phase>
+        <slow.newer.java.phase>none</slow.newer.java.phase>
+        <!-- Whether tests run at their full size; see the profile. -->
         <reknit.slow>false</reknit.slow>
         <!-- The seed of random tests. If it is empty, as with -Pslow, each run draws its own. -->
         <reknit.seed>1</reknit.seed>
-        <!-- JVMs that share the tests of a module with many. In the long form one has the machine to itself. -->
+        <!-- The test JVMs of a module that most others wait for. Elsewhere, -T2 keeps two cores busy. -->
         <test.jvms>2</test.jvms>
         <!-- Tests end before the second compiler or a concurrent collector pays. -Pslow uses both. -->
         <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.options>
@@ -444,6 +451,25 @@
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                         <useModulePath>false</useModulePath>
                     </configuration>
+                    <executions>
+                        <execution>
+                            <id>default-test</id>
+                            <phase>${unit.phase}</phase>
+                            <configuration>
+                                <groups>!integration</groups>
+                            </configuration>
+                        </execution>
+                        <execution>
+                            <id>integration</id>
+                            <phase>${integration.phase}</phase>
+                            <goals>
+                                <goal>test</goal>
+                            </goals>
+                            <configuration>
+                                <groups>${integration.groups}</groups>
+                            </configuration>
+                        </execution>
+                    </executions>
                 </plugin>
                 <plugin>
                     <groupId>org.jacoco</groupId>
@@ -513,6 +539,24 @@
                             </rules>
                         </configuration>
                     </execution>
+                    <execution>
+                        <id>newer-java</id>
+                        <phase>integration-test</phase>
+                        <inherited>false</inherited>
+                        <goals>
+                            <goal>enforce</goal>
+                        </goals>
+                        <configuration>
+                            <rules>
+                                <requireProperty>
+                                    <level>WARN</level>
+                                    <property>newer.java.phase</property>
+                                    <regex>.*test</regex>
+                                    <regexMessage>SKIPPED: the tests on a newer JDK. Name one by -Pnewer-java -Dnewer.java.home=FOLDER.</regexMessage>
+                                </requireProperty>
+                            </rules>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>
@@ -521,6 +565,11 @@
                 <version>3.11.0</version>
                 <configuration>
                     <java>
+                        <includes>
+                            <include>src/main/java/**/*.java</include>
+                            <include>src/test/java/**/*.java</include>
+                            <include>src/test/shared/**/*.java</include>
+                        </includes>
                         <palantirJavaFormat>
                             <version>${palantir.version}</version>
                         </palantirJavaFormat>
@@ -586,8 +635,39 @@
                 </file>
             </activation>
             <properties>
-                <newer.java.phase>test</newer.java.phase>
+                <newer.java.phase>integration-test</newer.java.phase>
             </properties>
+        </profile>
+        <!-- -Dtest=NAMES runs these tests in the phase "test", whatever their tier. -->
+        <profile>
+            <id>named-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <integration.phase>none</integration.phase>
+            </properties>
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <groupId>org.apache.maven.plugins</groupId>
+                            <artifactId>maven-surefire-plugin</artifactId>
+                            <executions>
+                                <execution>
+                                    <id>default-test</id>
+                                    <phase>test</phase>
+                                    <configuration>
+                                        <groups combine.self="override"/>
+                                    </configuration>
+                                </execution>
+                            </executions>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
         </profile>
         <!-- The jars alone, without tests and checks. -->
         <profile>
@@ -598,6 +678,7 @@
                 </property>
             </activation>
             <properties>
+                <enforcer.skipRules>requireProperty</enforcer.skipRules>
                 <invoker.skip>true</invoker.skip>
                 <japicmp.skip>true</japicmp.skip>
                 <maven.test.skip>true</maven.test.skip>
@@ -681,10 +762,12 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The long proofs: whole jars through the weaver, long random runs, races. -->
+        <!-- The slow tier: full matrices and crash sweeps, whole jars through the weaver, long random runs, races. -->
         <profile>
             <id>slow</id>
             <properties>
+                <slow.phase>${integration.phase}</slow.phase>
+                <slow.newer.java.phase>${newer.java.phase}</slow.newer.java.phase>
                 <reknit.slow>true</reknit.slow>
                 <reknit.seed></reknit.seed>
                 <test.jvms>1</test.jvms>
@@ -697,7 +780,7 @@
                 <module>scenarios/spring-boot</module>
                 <module>scenarios/spring-boot-3</module>
                 <module>scenarios/microprofile-tck</module>
-                <module>stress</module>
+                <module>scenarios/stress</module>
             </modules>
         </profile>
     </profiles>

@@ -11,10 +11,6 @@
     <name>Reknit: command line</name>
     <description>Looks into the stores of durable objects, repairs them, and asks running programs for checkpoints. One executable jar.</description>
 
-    <properties>
-        <forkCount>${test.jvms}</forkCount>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -93,6 +93,13 @@
                     <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
                     <settingsFile>src/it/settings.xml</settingsFile>
                     <postBuildHookScript>verify</postBuildHookScript>
+                    <!-- -Pslow builds all projects. -->
+                    <pomIncludes>
+                        <pomInclude>java-module/pom.xml</pomInclude>
+                        <pomInclude>minimized/pom.xml</pomInclude>
+                        <pomInclude>missing-runtime/pom.xml</pomInclude>
+                        <pomInclude>readme/pom.xml</pomInclude>
+                    </pomIncludes>
                     <parallelThreads>2</parallelThreads>
                     <streamLogs>false</streamLogs>
                     <!-- Builds of a few seconds: start fast. -->
@@ -110,4 +117,23 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>slow</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-invoker-plugin</artifactId>
+                        <configuration>
+                            <pomIncludes combine.self="override">
+                                <pomInclude>*/pom.xml</pomInclude>
+                            </pomIncludes>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -34,7 +34,6 @@
     </modules>
 
     <properties>
-        <forkCount>${test.jvms}</forkCount>
         <unpublished>true</unpublished>
         <!-- The newest that is not the -jdk5 variant. -->
         <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>

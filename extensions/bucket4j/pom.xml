@@ -12,6 +12,9 @@
     <description>Shares rate limits among processes through Bucket4j.</description>
 
     <properties>
+        <!-- All tests here are integration tests: they start PostgreSQL. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
         <bucket4j.version>8.18.0</bucket4j.version>
     </properties>
 

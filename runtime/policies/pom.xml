@@ -155,6 +155,7 @@
                     </execution>
                     <execution>
                         <id>lincheck</id>
+                        <phase>${integration.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>

@@ -13,7 +13,6 @@
     <description>Whole policies, stores and durable objects, in classes that the Maven plugin weaves.</description>
 
     <properties>
-        <forkCount>${test.jvms}</forkCount>
         <unpublished>true</unpublished>
     </properties>
 
@@ -53,6 +52,23 @@
 
     <build>
         <plugins>
+            <!-- Fixtures that the tests of stores and backups share with those here. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots>
+                                <root>${project.basedir}/src/test/java</root>
+                                <root>${project.basedir}/../store/src/test/shared</root>
+                                <root>${project.basedir}/../backup/src/test/shared</root>
+                            </compileSourceRoots>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.jacoco</groupId>
                 <artifactId>jacoco-maven-plugin</artifactId>

@@ -11,6 +11,12 @@
     <name>Reknit: sample, bank transfer</name>
     <description>All or nothing: money that moves between accounts while the process is killed again and again.</description>
 
+    <properties>
+        <!-- All tests here are integration tests: they start PostgreSQL. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

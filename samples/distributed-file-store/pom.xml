@@ -11,6 +11,12 @@
     <name>Reknit: sample, distributed file store</name>
     <description>One object in three processes: a file store over HTTP whose members are killed and paused.</description>
 
+    <properties>
+        <!-- All tests here are integration tests: they start processes or servers. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -11,6 +11,12 @@
     <name>Reknit: sample, file store</name>
     <description>State that survives: a file store over HTTP whose process is killed again and again.</description>
 
+    <properties>
+        <!-- All tests here are integration tests: they start processes or servers. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -11,6 +11,12 @@
     <name>Reknit: sample, load-balancer</name>
     <description>A client that asks three servers, which are killed, frozen, slowed and made to lie.</description>
 
+    <properties>
+        <!-- All tests here are integration tests: they start processes or servers. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

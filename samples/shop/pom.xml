@@ -11,6 +11,12 @@
     <name>Reknit: sample, shop</name>
     <description>A Spring Boot service with PostgreSQL and a flaky neighbour.</description>
 
+    <properties>
+        <!-- All tests here are integration tests: they start PostgreSQL. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencyManagement>
         <dependencies>
             <dependency>

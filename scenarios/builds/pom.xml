@@ -11,6 +11,12 @@
     <name>Reknit: Gradle and Maven builds</name>
     <description>Runs both plugins in real builds, offline in a network namespace. Part of -Pslow.</description>
 
+    <properties>
+        <!-- All tests here are integration tests: they start Gradle and Maven. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

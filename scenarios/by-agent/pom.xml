@@ -10,6 +10,12 @@
     <artifactId>reknit-scenarios-by-agent</artifactId>
     <name>Reknit: scenarios, woven while they are loaded</name>
 
+    <properties>
+        <!-- All tests here are integration tests: they need the jar of the agent. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -10,6 +10,12 @@
     <artifactId>reknit-scenarios-by-ajc</artifactId>
     <name>Reknit: scenarios, woven by AspectJ's Maven plugin</name>
 
+    <properties>
+        <!-- All tests here are integration tests: they repeat those of by-maven-plugin. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
@@ -101,6 +107,7 @@
                     <!-- Both engines at once: a call is guarded by one of them. -->
                     <execution>
                         <id>reknit-agent-too</id>
+                        <phase>${integration.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>

@@ -10,6 +10,12 @@
     <artifactId>reknit-scenarios-by-aspectj-agent</artifactId>
     <name>Reknit: scenarios, woven while they are loaded by AspectJ's agent</name>
 
+    <properties>
+        <!-- All tests here are integration tests: they repeat those of by-maven-plugin. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>
@@ -106,7 +112,7 @@
                 <executions>
                     <execution>
                         <id>newer-java</id>
-                        <phase>${newer.java.phase}</phase>
+                        <phase>${slow.newer.java.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
@@ -118,6 +124,7 @@
                     <!-- Both engines at once: a call is guarded by one of them. -->
                     <execution>
                         <id>reknit-agent-first</id>
+                        <phase>${slow.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
@@ -136,6 +143,7 @@
                     </execution>
                     <execution>
                         <id>reknit-agent-last</id>
+                        <phase>${slow.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>
@@ -154,6 +162,7 @@
                     </execution>
                     <execution>
                         <id>woven-by-reknit-before</id>
+                        <phase>${slow.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>

@@ -11,8 +11,9 @@
     <name>Reknit: scenarios, woven after they were loaded</name>
 
     <properties>
-        <!-- To share tests among several, Maven's own JVM would look for them, and attach the agent to itself. -->
-        <forkCount>1</forkCount>
+        <!-- All tests here are integration tests: they need the jar of the agent. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
     </properties>
 
     <dependencies>

@@ -10,6 +10,12 @@
     <artifactId>reknit-scenarios-by-byte-buddy</artifactId>
     <name>Reknit: scenarios, woven by Byte Buddy's Maven plugin</name>
 
+    <properties>
+        <!-- All tests here are integration tests: they repeat those of by-maven-plugin. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -58,7 +58,7 @@
                 <executions>
                     <execution>
                         <id>newer-java</id>
-                        <phase>${newer.java.phase}</phase>
+                        <phase>${slow.newer.java.phase}</phase>
                         <goals>
                             <goal>test</goal>
                         </goals>

@@ -11,6 +11,12 @@
     <name>Reknit: the console in a browser</name>
     <description>Clicks through the console of an application that fails on purpose.</description>
 
+    <properties>
+        <!-- All tests here are integration tests: they start a browser or a database. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -80,6 +80,7 @@
                         </execution>
                         <execution>
                             <id>by-agent</id>
+                            <phase>${integration.phase}</phase>
                             <goals>
                                 <goal>test</goal>
                             </goals>

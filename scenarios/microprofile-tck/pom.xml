@@ -13,6 +13,9 @@
     <description>Runs the official MicroProfile Fault Tolerance TCK on Weld.</description>
 
     <properties>
+        <!-- All tests here are integration tests: the TCK runs in a container. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
         <unpublished>true</unpublished>
     </properties>
 

@@ -12,6 +12,9 @@
     <description>Quorums and take-overs on folders, PostgreSQL, SFTP and S3.</description>
 
     <properties>
+        <!-- All tests here are integration tests: they start servers and sweep crash points. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
         <jclouds.version>2.7.0</jclouds.version>
         <s3proxy.version>3.0.0</s3proxy.version>
     </properties>

@@ -12,6 +12,9 @@
     <description>All policies at full speed, with faults, while their configuration changes.</description>
 
     <properties>
+        <!-- All tests here are integration tests: they run in real time. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
         <soak.seconds>3</soak.seconds>
     </properties>
 

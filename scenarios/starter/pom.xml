@@ -35,8 +35,9 @@
                     <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
                     <settingsFile>${project.basedir}/../../maven-plugin/src/it/settings.xml</settingsFile>
                     <postBuildHookScript>verify</postBuildHookScript>
+                    <!-- The starter's own tests and samples/shop use the newest Spring Boot. -Pslow builds both projects. -->
                     <pomIncludes>
-                        <pomInclude>*/pom.xml</pomInclude>
+                        <pomInclude>boot-3.5/pom.xml</pomInclude>
                     </pomIncludes>
                     <goals>
                         <goal>package</goal>
@@ -58,4 +59,23 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>slow</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-invoker-plugin</artifactId>
+                        <configuration>
+                            <pomIncludes combine.self="override">
+                                <pomInclude>*/pom.xml</pomInclude>
+                            </pomIncludes>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

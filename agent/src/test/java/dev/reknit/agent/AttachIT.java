@@ -12,6 +12,7 @@ import dev.reknit.agent.Program.Result;
 import dev.reknit.agent.Program.Running;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -94,6 +95,7 @@ class AttachIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void attachedTwice_nothingChanges() throws Exception {
         Running program = waiting(Path.of(System.getProperty("java.home"))).start();
         program.awaitLine("ready");

@@ -17,6 +17,7 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -83,6 +84,7 @@ class HardenedIT {
 
     /** The JVM refuses to archive beside any agent unless it is told to, and may not survive it; the archive is usable. */
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void sharedClassesArchivedBesideTheAgent_theProgramRetries() throws Exception {
         String[] archiving = {"-XX:+UnlockDiagnosticVMOptions", "-XX:+AllowArchivingWithJavaAgent"};
         Result archived = sharing("-XX:ArchiveClassesAtExit=" + archive())
@@ -120,6 +122,7 @@ class HardenedIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void littleMemory_isEnough() throws Exception {
         Path many = many();
         Program program = Program.java(javaHome)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
 
@@ -11,8 +12,14 @@ import java.util.stream.Stream;
 final class Jdks {
     private Jdks() {}
 
-    /** The homes; {@code -Dreknit.newest.jdk=PATH} names the second. */
+    /** Returns both homes in the slow tier. Otherwise only the newest, since all other tests use this JDK. */
     static Stream<Path> homes() throws IOException {
+        List<Path> all = all().toList();
+        return all.stream().skip(Boolean.getBoolean("reknit.slow") ? 0 : all.size() - 1);
+    }
+
+    /** {@code -Dreknit.newest.jdk=PATH} names the second. */
+    private static Stream<Path> all() throws IOException {
         Path own = Path.of(System.getProperty("java.home")).toRealPath();
         String named = System.getProperty("reknit.newest.jdk", "");
         if (!named.isEmpty()) {

@@ -21,6 +21,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -89,6 +90,7 @@ class LoadersIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void namedModuleThatHasTheAnnotationsAtCompileTimeOnly_retries() throws Exception {
         Path app = module("requires static dev.reknit;", annotations);
 

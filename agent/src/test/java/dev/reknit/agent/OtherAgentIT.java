@@ -42,8 +42,7 @@ class OtherAgentIT {
         Path own = Path.of(System.getProperty("java.home"));
         return Boolean.getBoolean("reknit.slow")
                 ? Jdks.homes().flatMap(home -> every().stream().map(order -> Arguments.of(home, order)))
-                : Stream.of(List.of(REKNIT, JACOCO), List.of(JACOCO, REKNIT), List.of(OPEN_TELEMETRY, REKNIT, JACOCO))
-                        .map(order -> Arguments.of(own, order));
+                : Stream.of(List.of(REKNIT, JACOCO), List.of(JACOCO, REKNIT)).map(order -> Arguments.of(own, order));
     }
 
     /** Every order of two agents or three of which one is ours. */

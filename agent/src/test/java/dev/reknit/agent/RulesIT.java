@@ -12,6 +12,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -188,6 +189,7 @@ class RulesIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void reportCommand_readsRulesToo() throws Exception {
         Path rules =
                 rules(RETRY, "within(com.nobody.*) => Retry", "execution(* com.acme.Ruled.main(..)) => Timeout(-1)");

@@ -9,11 +9,13 @@ import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.List;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What {@code reknit cluster} asks of a program's bean, and makes of its answers. */
 @Timeout(120)
+@Tag("integration")
 class ClusterCommandTest {
     /** A program whose bean knows two members, and refuses each action by its name. */
     public static void main(String[] unused) throws Exception {

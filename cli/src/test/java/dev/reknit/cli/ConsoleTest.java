@@ -19,12 +19,14 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The data behind the console's pages; scenarios/console tests the pages. */
 @Timeout(120)
+@Tag("integration")
 class ConsoleTest {
     @TempDir
     Path folder;

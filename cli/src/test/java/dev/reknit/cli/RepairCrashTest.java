@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import picocli.CommandLine;
 
 /** A crash at any file operation of a repair brings no removed object back, and the next repair completes it. */
 @Timeout(600)
+@Tag("integration")
 class RepairCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int LOSS_PATTERNS = 6;

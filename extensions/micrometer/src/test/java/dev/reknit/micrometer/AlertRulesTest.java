@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Scrapes half an hour of virtual time, and has Prometheus evaluate the alert rules on it. */
 @ReknitTest(leakCheck = false)
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+@Tag("integration")
 class AlertRulesTest {
     private static final Path RULES =
             Path.of("../../monitoring/prometheus-alerts.yml").toAbsolutePath();

@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The classes that a first use loads in a new JVM. They determine its time, and do not vary with the machine's load. */
+@Tag("integration")
 class ColdStartTest {
     @TempDir
     Path directory;

@@ -23,6 +23,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In the machine's time: what policies do later waits for nobody's code. Whatever blocks is released at the end only. */
@@ -190,6 +191,7 @@ class OnTimeTest {
 
     /** They have the machine's cores, but not the threads of others: also not the carriers of virtual ones. */
     @Test
+    @Tag("integration")
     void attemptsLeftBehindCompute_othersGoOn() throws Exception {
         for (TimeoutMode mode : List.of(TimeoutMode.ABANDON, TimeoutMode.DETACH)) {
             Guard runaway = Guard.of("runaway " + mode, limit(20).with(Timeout::mode, mode));
@@ -216,11 +218,13 @@ class OnTimeTest {
     }
 
     @Test
+    @Tag("integration")
     void commonPoolHasNoThreads_allAreOnTime() throws Exception {
         run("-Djava.util.concurrent.ForkJoinPool.common.parallelism=0", WithoutCommonPool.class, "all are on time");
     }
 
     @Test
+    @Tag("integration")
     void allThreadsAreTaken_thatIsToldAndAttemptsWaitForTheirTime() throws Exception {
         run("-Dreknit/threads/max=1", WithOneThread.class, "[ThreadsExhausted[threads=1]]");
     }

@@ -9,6 +9,7 @@ import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ class ScopedValuesTest {
 
     @Test
     @EnabledIf("hasScopedValues")
+    @Tag("integration")
     void retriedHedgedAndAbandonableAttempts_seeTheCallersValue(@TempDir Path folder) throws Exception {
         Path source = Files.writeString(folder.resolve("Tenants.java"), PROGRAM);
         Files.writeString(

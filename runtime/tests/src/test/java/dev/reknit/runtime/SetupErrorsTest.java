@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,6 +96,7 @@ class SetupErrorsTest {
 
     @ParameterizedTest
     @MethodSource("jvms")
+    @Tag("integration")
     void stackOverflowAsFirstFailure_leavesRetriesWorking(String options) throws Exception {
         List<String> command = new ArrayList<>(List.of(options.split(" ")));
         command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -14,7 +14,7 @@ class BomTest {
     private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(.*?)</artifactId>");
     private static final Pattern VERSION = Pattern.compile("<revision>(.*?)</revision>");
     private static final List<String> NOT_PUBLISHED =
-            List.of("api/", "runtime/tests/", "scenarios/", "samples/", "benchmarks/", "stress/");
+            List.of("api/", "runtime/tests/", "scenarios/", "samples/", "benchmarks/");
 
     private static String pom(String path) {
         return House.sources("pom.xml").stream()

@@ -24,6 +24,7 @@ import javax.tools.ToolProvider;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -46,6 +47,7 @@ class ExamplesTest {
     Path folder;
 
     @Test
+    @Tag("integration")
     void examples_compileAndDoWhatThePagesSay() throws Exception {
         Path classes = compile(pages.stream().flatMap(Examples::sources));
         assertThat(ApiBoundary.usedByClasses(classes)).isNotEmpty().allMatch(ApiBoundary::isDocumented);

@@ -48,7 +48,7 @@ class LocationParsingTest {
     void productCode_doesNotBypassTheParser() {
         List<String> found = House.sources(".java").stream()
                 .filter(each -> each.path().contains("/src/main/"))
-                .filter(each -> !each.path().matches("(api|samples|scenarios|benchmarks|stress)/.*|.*/src/it/.*"))
+                .filter(each -> !each.path().matches("(api|samples|scenarios|benchmarks)/.*|.*/src/it/.*"))
                 .filter(each -> !each.path().contains("/runtime/internal/Location"))
                 .flatMap(LocationParsingTest::conversions)
                 .filter(each -> !each.endsWith(".toFile"))

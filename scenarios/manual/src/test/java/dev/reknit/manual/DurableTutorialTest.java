@@ -22,12 +22,14 @@ import javax.tools.ToolProvider;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the tutorial: writes its files, runs its commands, and compares their output with the page. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class DurableTutorialTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(java|console)[^\\n]*\\n(.*?)^```$");
     private static final String CLASS_PATH = System.getProperty("java.class.path");

@@ -177,7 +177,7 @@ class HeldMonitorsTest {
     @ValueSource(strings = {"Modifiers", "Blocks", "Retried", "Parts", "Durables"})
     void eightThreads_withAndWithoutTheMonitor_nobodyIsToldOfADeadlock(String kind) throws Exception {
         Account account = account(kind, "a");
-        int rounds = kind.equals("Durables") ? 50 : 500;
+        int rounds = (kind.equals("Durables") ? 10 : 100) * (Boolean.getBoolean("reknit.slow") ? 5 : 1);
         List<Other> others = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             boolean hasMonitor = i % 2 == 0;

@@ -57,6 +57,13 @@ final class Fuzz {
         }
     }
 
+    /** Examines every sample with one random engine. */
+    void eachOnce(List<Sample> samples) throws IOException {
+        for (Sample each : samples) {
+            examine(each, List.of(any()));
+        }
+    }
+
     /** A number of changed copies of real class files. */
     void mutants(List<Path> places, int count) throws IOException {
         List<Sample> originals = Sources.draw(Math.min(2_000, 50 + count / 10), random, places);

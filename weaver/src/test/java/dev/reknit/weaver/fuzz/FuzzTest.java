@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * The weaver fed with class files that no compiler wrote. The seed is printed, {@code -Dreknit.fuzz.seed=} repeats it; what
  * was found is kept in the folder {@code fuzz} of the test's resources. The slow profile takes far more of each kind.
  */
+@Tag("integration")
 class FuzzTest {
     private static final int SIZE = Integer.getInteger("reknit.fuzz.size", 1);
 
@@ -28,8 +30,13 @@ class FuzzTest {
 
     @Test
     void classFilesOfOddCode_areWovenOrRefused() throws IOException {
-        fuzz.samples(OddCode.samples());
-        fuzz.samples(OddMethods.samples());
+        if (SIZE > 1) {
+            fuzz.samples(OddCode.samples());
+            fuzz.samples(OddMethods.samples());
+        } else {
+            fuzz.eachOnce(OddCode.samples());
+            fuzz.eachOnce(OddMethods.samples());
+        }
         assertNothingWrong();
     }
 
@@ -73,13 +80,13 @@ class FuzzTest {
         List<Path> places = Sources.places(System.getProperty("reknit.fuzz.more", ""));
         // What is compiled here changes from build to build, and with it what is drawn.
         List<Path> lasting = places.stream().filter(Files::isRegularFile).toList();
-        fuzz.mutants(SIZE == 1 ? lasting : places, SIZE == 1 ? 100 : 300 * SIZE);
+        fuzz.mutants(SIZE == 1 ? lasting : places, SIZE == 1 ? 25 : 300 * SIZE);
         assertNothingWrong();
     }
 
     @Test
     void randomPrograms_doWhatTheyDidWhenAnAttemptFails() throws IOException {
-        fuzz.programs(60 * SIZE);
+        fuzz.programs(SIZE == 1 ? 20 : 60 * SIZE);
         assertNothingWrong();
     }
 

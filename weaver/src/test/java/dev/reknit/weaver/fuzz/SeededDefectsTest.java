@@ -12,11 +12,13 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The fuzz can fail: a weaver that does one thing wrong in what it writes does not come through. */
+@Tag("integration")
 class SeededDefectsTest {
     private static final int API = Opcodes.ASM9;
 

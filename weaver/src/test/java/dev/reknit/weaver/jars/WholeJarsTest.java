@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * default Jackson, which the tests have anyway; in the slow profile Spring, Hibernate, Guava and
  * Kotlin's standard library. The table is left in {@code target/whole-jars-*.md}.
  */
+@Tag("integration")
 class WholeJarsTest {
     @ParameterizedTest
     @EnumSource

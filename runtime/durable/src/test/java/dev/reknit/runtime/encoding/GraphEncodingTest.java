@@ -135,7 +135,7 @@ class GraphEncodingTest {
         assertThat(saved.records).hasSizeGreaterThan(5);
         Book copy = (Book) Saved.decoding(List.of(saved), CLASSES).read(1);
         assertThat(copy.lines).isEqualTo(numbers);
-        assertThat((Object[]) copy.any).containsExactlyElementsOf(numbers);
+        assertThat((Object[]) copy.any).isEqualTo(numbers.toArray());
         assertThat((long[]) copy.orders.get("array")).isEqualTo(array);
     }
 

@@ -13,12 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a program without the agent says, by the logs that programs have. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class LogsTest {
     /** Where the build puts logs that are not on the class path. */
     private static final Path OTHERS = Path.of("target", "logs");

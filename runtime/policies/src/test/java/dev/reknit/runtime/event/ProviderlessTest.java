@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A program that has SLF4J, and no provider for it. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class ProviderlessTest {
     /** What runs in a process of its own. */
     static final class Program {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Which meters there are, who is told, and when successes are counted. */
 class MetricsTest {
@@ -103,10 +104,11 @@ class MetricsTest {
     }
 
     @Test
+    @Timeout(60)
     void setThatIsGone_itsMetersAreRemoved() throws InterruptedException {
         showForgotten();
         try (Subscription ignored = metrics.subscribe(listener)) {
-            for (int i = 0; i < 100 && told.size() < 2; i++) {
+            for (int i = 0; told.size() < 2 && !Thread.interrupted(); i++) {
                 System.gc();
                 metrics.show(new MeterSet(metrics, "a.B.d" + i));
                 Thread.onSpinWait();

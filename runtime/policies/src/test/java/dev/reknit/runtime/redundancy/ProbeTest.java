@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ProbeTest {
@@ -203,6 +204,7 @@ class ProbeTest {
     }
 
     @Test
+    @Tag("integration")
     void portIsClosed_instanceIsDown() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             InetSocketAddress open = new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
@@ -220,6 +222,7 @@ class ProbeTest {
     }
 
     @Test
+    @Tag("integration")
     void statusIsAnError_instanceIsDown() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 5);
         int[] status = {503};

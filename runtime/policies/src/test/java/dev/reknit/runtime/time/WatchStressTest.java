@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Random calls that end close to their deadline, some within another. The jcstress tests in {@code stress/} look
+ * Random calls that end close to their deadline, some within another. The jcstress tests in {@code scenarios/stress} look
  * at the same promises at each interleaving; this is their short form for every build.
  */
 @Timeout(60)

@@ -60,7 +60,7 @@ class WorkerPoolTest {
     @Test
     void threadThatWaits_doesNotKeepItsLastTask() throws Exception {
         WeakReference<Runnable> task = run(pool(1, 1));
-        for (int i = 0; i < 100 && !task.refersTo(null); i++) {
+        while (!task.refersTo(null) && !Thread.interrupted()) {
             System.gc();
         }
         assertThat(task.refersTo(null)).isTrue();

@@ -4,6 +4,8 @@ import static dev.reknit.runtime.state.NestedScopes.inScope;
 import static dev.reknit.runtime.state.NestedScopes.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -65,9 +67,11 @@ class ScopeCostsTest {
         assertThat(elapsed(few)).isLessThan(50 * before + TimeUnit.SECONDS.toNanos(1));
     }
 
+    /** Returns the CPU time of this thread, which other programs on the machine do not lengthen. */
     private static long elapsed(Runnable task) {
-        long start = System.nanoTime();
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long start = threads.getCurrentThreadCpuTime();
         task.run();
-        return System.nanoTime() - start;
+        return threads.getCurrentThreadCpuTime() - start;
     }
 }

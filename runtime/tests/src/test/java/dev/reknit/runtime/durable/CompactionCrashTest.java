@@ -6,6 +6,7 @@ import dev.reknit.testkit.crash.CrashSuite;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compaction under random operations and crashes. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class CompactionCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 

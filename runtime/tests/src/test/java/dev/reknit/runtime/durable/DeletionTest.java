@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -197,6 +198,7 @@ class DeletionTest {
     }
 
     @Test
+    @Tag("integration")
     void crashAtEachOperation_leavesAllOrNothingOfIt() {
         CrashSuite suite = CrashSuite.of(Deleting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")

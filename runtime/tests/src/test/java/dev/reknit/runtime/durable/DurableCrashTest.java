@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.JournalMode;
 import dev.reknit.testkit.crash.CrashSuite;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Durable objects, crashed at each operation on files. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class DurableCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 

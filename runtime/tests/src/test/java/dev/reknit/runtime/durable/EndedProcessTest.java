@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A process that is asked to end while it is idle, with changes that are in no checkpoint: one is written before it goes. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class EndedProcessTest {
     private static final int SIGTERM = 128 + 15;
 

@@ -12,6 +12,7 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,7 @@ class FirstCheckpointTest {
     }
 
     @Test
+    @Tag("integration")
     void crashAtEachOperation_neverLocksAnObjectOut() {
         CrashSuite suite = CrashSuite.of(Counting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")

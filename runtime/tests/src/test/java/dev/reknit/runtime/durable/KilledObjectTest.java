@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that uses a durable object, killed at random, again and again; what its threads were told is linearizable with what is found. */
 @Timeout(value = 120, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class KilledObjectTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
     private static final int MOST_LINES = 400;

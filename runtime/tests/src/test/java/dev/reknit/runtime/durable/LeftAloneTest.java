@@ -11,6 +11,7 @@ import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.scenario.Garbage;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.ref.WeakReference;
@@ -303,9 +304,7 @@ class LeftAloneTest {
             WeakReference<Object> keeper =
                     new WeakReference<>(DurableObject.of(plant).keeper());
             plant = null;
-            for (int i = 0; i < 100 && !keeper.refersTo(null); i++) {
-                System.gc();
-            }
+            Garbage.awaitCollected(keeper);
             leaf.size++;
             assertThat(world.events(StoreCode.CHANGE_AFTER_COLLECTION))
                     .anySatisfy(each -> assertThat(Events.values(each).get("where"))
@@ -324,10 +323,7 @@ class LeftAloneTest {
             read = null;
             pass(10, store);
             assertThat(world.events(CheckpointEvent.Written.class)).isEmpty();
-            for (int i = 0; i < 100 && !roster.refersTo(null); i++) {
-                System.gc();
-            }
-            assertThat(roster.refersTo(null)).isTrue();
+            Garbage.awaitCollected(roster);
         }
     }
 }

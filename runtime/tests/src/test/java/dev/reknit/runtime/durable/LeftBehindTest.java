@@ -9,6 +9,7 @@ import dev.reknit.runtime.backup.BackupRepository;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.event.Severity;
+import dev.reknit.runtime.scenario.Garbage;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.crash.SimulatedDisk;
@@ -49,10 +50,7 @@ class LeftBehindTest {
     void environmentThatNobodyRefersTo_isCollected() {
         WeakReference<Environment> environment = used();
         var unused = used(); // The gate of an atomic method remembers the last one that called it.
-        for (int i = 0; i < 50 && !environment.refersTo(null); i++) {
-            System.gc();
-        }
-        assertThat(environment.refersTo(null)).isTrue();
+        Garbage.awaitCollected(environment);
     }
 
     @Test

@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.reknit.Checkpointed;
+import dev.reknit.Durability;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.Events;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.journal.ObjectLog;
+import dev.reknit.runtime.scenario.Garbage;
+import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.testkit.VirtualTime;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,18 +113,22 @@ class LettingGoTest {
         return new WeakReference<>(stock);
     }
 
+    /** The timeout ends before the store's periodic fsync, so the save itself must request one. */
     @Test
+    @Timeout(50)
     void changedObjectThatNobodyRefersTo_isHeldUntilItWasSavedWithinSeconds() {
         VirtualTime time = VirtualTime.manual();
-        World world = new World(World.open(disk.open()), time);
+        FolderStore store = World.open(disk.open());
+        World world = new World(store, time);
         WeakReference<Stock> stock = change();
+        ObjectLog journal =
+                DurableObject.of(Objects.requireNonNull(stock.get())).log();
         System.gc();
         assertThat(stock.refersTo(null)).as("held").isFalse();
         time.advance(Duration.ofSeconds(3));
-        for (int i = 0; i < 1_000 && !stock.refersTo(null); i++) {
-            System.gc(); // The checkpoint is written by a thread of its own.
-        }
-        assertThat(stock.refersTo(null)).as("let go").isTrue();
+        Garbage.awaitCollected(stock);
+        // The object is released once the journal has its state; the fsync follows on another thread.
+        store.awaitDurable(journal.last(), Durability.ASYNC);
         world.crash(disk, NOTHING_UNSAFE_KEPT);
         try (World after = new World(disk)) {
             assertThat(new Stock("main").total()).isEqualTo(42);
@@ -141,11 +151,7 @@ class LettingGoTest {
         for (int process = 0; process < 2; process++) {
             try (World world = new World(disk)) {
                 List<WeakReference<Stock>> stocks = List.of(journal("one", false), journal("two", true));
-                for (int i = 0; i < 100 && stocks.stream().anyMatch(each -> !each.refersTo(null)); i++) {
-                    System.gc();
-                }
-                assertThat(stocks)
-                        .allSatisfy(each -> assertThat(each.refersTo(null)).isTrue());
+                stocks.forEach(Garbage::awaitCollected);
             }
         }
     }

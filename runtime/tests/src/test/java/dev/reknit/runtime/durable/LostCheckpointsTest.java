@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checkpoints that are damaged or missing: their objects never look like new ones, never get a state that they did not have, and others are not harmed. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class LostCheckpointsTest {
     private static final int IN_FIRST_RECORD = 160;
     private static final int[] BITS =

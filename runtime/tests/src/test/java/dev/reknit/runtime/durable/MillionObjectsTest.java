@@ -15,12 +15,14 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many keyed objects in a small heap, changed by 16 threads of processes that are killed. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class MillionObjectsTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int OBJECTS = SLOW ? 1_000_000 : 5_000;

@@ -11,6 +11,7 @@ import dev.reknit.testkit.crash.CrashScenario;
 import dev.reknit.testkit.crash.CrashSuite;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -189,6 +190,7 @@ class MovedClassTest {
     }
 
     @Test
+    @Tag("integration")
     void crashAtEachOperation_losesNothingAcknowledged() {
         CrashSuite suite = CrashSuite.of(Moving::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")

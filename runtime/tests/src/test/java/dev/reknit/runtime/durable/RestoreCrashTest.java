@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Restores into a store, whose disk crashes or is full at each operation: it is as before, as asked for, or refused until the restore is run again. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class RestoreCrashTest {
     private static final int STRIDE = Boolean.getBoolean("reknit.slow") ? 1 : 17;
 

@@ -15,6 +15,7 @@ import dev.reknit.runtime.circuitbreaker.CircuitBreakerMXBean;
 import dev.reknit.runtime.durable.StoreMXBean;
 import dev.reknit.runtime.ratelimit.RateLimitMXBean;
 import dev.reknit.runtime.redundancy.PoolMXBean;
+import dev.reknit.runtime.scenario.Garbage;
 import dev.reknit.runtime.scenario.Guarded;
 import dev.reknit.runtime.scenario.Play;
 import dev.reknit.runtime.scenario.Script;
@@ -159,11 +160,7 @@ class BeansTest {
             beans.update();
             assertThat(programs.isRegistered(name)).isTrue();
         });
-        for (int i = 0; i < 100 && gone.get() != null; i++) {
-            System.gc();
-            Thread.onSpinWait();
-        }
-        assertThat(gone.get()).as("nothing of ours keeps the class").isNull();
+        Garbage.awaitCollected(gone);
         assertThatThrownBy(() -> programs.getAttribute(name, "Policies"))
                 .hasRootCauseMessage("the class that this bean shows has been unloaded");
         beans.update();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class FolderLeaseStoreTest {
     }
 
     @Test
+    @Tag("integration")
     void fileDeletedBetweenOpeningAndLocking_isNoLock(@TempDir Path folder) throws Exception {
         Path path = Files.writeString(folder.resolve("a%2Fb.lock"), "deleted 1\n");
         try (LockFile late = LockFile.open(path)) {
@@ -115,6 +117,7 @@ class FolderLeaseStoreTest {
     }
 
     @Test
+    @Tag("integration")
     void leaseOfAProcess_endsWithIt(@TempDir Path folder) throws Exception {
         FolderLeaseStore here = new FolderLeaseStore(folder);
         Process process = start(folder);

@@ -50,7 +50,7 @@ class PoolSimulationTest {
 
     @Test
     void instancesFailHangAndLie_promisesHold() {
-        PoolSimulation.run(System.nanoTime(), SEEDS);
+        PoolSimulation.run(Long.getLong("reknit.seed", System.nanoTime()), SEEDS);
     }
 
     @ParameterizedTest

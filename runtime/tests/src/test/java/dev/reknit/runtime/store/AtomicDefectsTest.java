@@ -10,12 +10,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.assertj.core.util.Throwables;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Each defect of atomic units that leaves a half of one turns their crash suite red. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class AtomicDefectsTest {
     /** Not called, with nothing or an object for its argument; what it would have returned is null. */
     private static final Mutation.Effect NULL = (code, call) -> {

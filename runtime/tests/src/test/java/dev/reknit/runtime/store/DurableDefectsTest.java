@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import net.bytebuddy.jar.asm.Opcodes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Each defect of durable objects that loses or invents something turns their crash suite red. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class DurableDefectsTest {
     /** Not called, with a long for an argument and 0 for its result. */
     private static final Mutation.Effect ZERO = (code, call) -> {

@@ -8,11 +8,13 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The same classes as they were compiled: annotations alone do nothing, and the sample says so. */
+@Tag("integration")
 final class UnwovenTest {
     @TempDir
     private Path folder;

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ class ManualTest {
     }
 
     @Test
+    @Tag("integration")
     void samplesOfAll_areWhatTheyWere_onEachJava() throws IOException, InterruptedException {
         for (Path writer : Boolean.getBoolean("reknit.slow") ? javas() : javas().subList(0, 1)) {
             Path store = folder.resolve("by-" + writer.getFileName());

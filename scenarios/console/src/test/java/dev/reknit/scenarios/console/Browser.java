@@ -3,6 +3,7 @@ package dev.reknit.scenarios.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.acme.Shop;
+import dev.reknit.samples.postgres.SkippedTests;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,10 @@ final class Browser implements AutoCloseable {
                 .filter(File::canExecute)
                 .findFirst();
         String message = "The browser tests need " + name + " on the PATH: apt-get install chromium chromium-driver";
-        Assumptions.assumeTrue(found.isPresent() || "required".equals(System.getenv("REKNIT_BROWSER")), message);
+        if (found.isEmpty() && !"required".equals(System.getenv("REKNIT_BROWSER"))) {
+            SkippedTests.report("Chromium", message);
+            Assumptions.abort(message);
+        }
         return found.orElseThrow(() -> new AssertionError(message));
     }
 

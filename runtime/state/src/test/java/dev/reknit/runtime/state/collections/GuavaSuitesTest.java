@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs Guava's contract tests on the tracked collections and their views, outside and inside a checkpointed call. */
 class GuavaSuitesTest {
     /** A suite with more tests is sampled, except in the slow build. The views of a tree have tens of thousands. */
-    private static final int MAX_TESTS = Boolean.getBoolean("reknit.slow") ? Integer.MAX_VALUE : 3_000;
+    private static final int MAX_TESTS = Boolean.getBoolean("reknit.slow") ? Integer.MAX_VALUE : 700;
 
     @ParameterizedTest
     @MethodSource({"lists", "queues", "sets", "maps"})

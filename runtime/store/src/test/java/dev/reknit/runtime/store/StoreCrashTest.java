@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.testkit.crash.CrashSuite;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A store as a whole, crashed at each operation on files. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class StoreCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 

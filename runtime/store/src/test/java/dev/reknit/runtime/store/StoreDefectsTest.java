@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.testkit.crash.CrashSuite;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Each defect of the log that loses or invents something turns the crash suite red. */
 @Timeout(600)
+@Tag("integration")
 class StoreDefectsTest {
     private record Defect(String name, Mutation... mutations) {
         @Override

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is made of a damaged store. */
 @Timeout(1_800)
+@Tag("integration")
 class RepairTest {
     private static final LogSettings SETTINGS = LogSettings.DEFAULTS.withSegmentBytes(576);
     private static final int RECORDS = 30;

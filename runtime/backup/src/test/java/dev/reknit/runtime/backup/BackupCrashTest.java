@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and restores, crashed at each operation on the files of the repository, which also fails and runs full. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class BackupCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int VERSIONS = 4;

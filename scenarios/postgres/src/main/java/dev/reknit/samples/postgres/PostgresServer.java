@@ -131,14 +131,17 @@ public final class PostgresServer implements AutoCloseable {
                 + "/postgres?user=postgres&targetServerType=primary&connectTimeout=5";
     }
 
-    /** Whether there is one. Always where {@code REKNIT_POSTGRES} is {@code required}, as in CI, and in the long proofs: they fail without it. */
+    /**
+     * Returns whether tests with PostgreSQL run, and reports on the build's console if they are skipped. They always run
+     * in the slow tier and where {@code REKNIT_POSTGRES} is {@code required}, as in CI, and fail there without it.
+     */
     public static boolean isExpected() throws InterruptedException {
         try {
             return Boolean.getBoolean("reknit.slow")
                     || "required".equals(System.getenv("REKNIT_POSTGRES"))
                     || Files.isDirectory(Installation.programs());
         } catch (IOException none) {
-            System.out.println("SKIPPED: all tests with PostgreSQL. " + none.getMessage());
+            SkippedTests.report("PostgreSQL", String.valueOf(none.getMessage()));
             return false;
         }
     }

@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each byte of a store, changed: what is read afterwards is what was written, or an error. */
 @Timeout(600)
+@Tag("integration")
 class FlippedBytesTest {
     private static final LogSettings SETTINGS =
             LogSettings.DEFAULTS.withSegmentBytes(576).withAsyncDelay(Duration.ofMinutes(1));

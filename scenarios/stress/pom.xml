@@ -5,6 +5,7 @@
         <groupId>dev.reknit</groupId>
         <artifactId>reknit-parent</artifactId>
         <version>${revision}</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
 
     <artifactId>reknit-stress</artifactId>

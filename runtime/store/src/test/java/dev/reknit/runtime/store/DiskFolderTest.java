@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ class DiskFolderTest {
     Path temporary;
 
     @Test
+    @Tag("integration")
     void secondOpeningInThisProcess_isRefusedAndLeavesTheLock() throws Exception {
         try (DiskFolder folder = DiskFolder.open(temporary)) {
             for (int i = 0; i < 2; i++) {
@@ -42,6 +44,7 @@ class DiskFolderTest {
     }
 
     @Test
+    @Tag("integration")
     void openingWhileAnotherProcessHasIt_isRefusedUntilThatEnds() throws Exception {
         Process holder = holder(temporary);
         try (BufferedReader output = holder.inputReader(StandardCharsets.UTF_8)) {

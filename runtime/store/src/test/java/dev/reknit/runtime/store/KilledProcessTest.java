@@ -11,12 +11,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that writes, killed at random, again and again on one folder. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class KilledProcessTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
     private static final int MOST_LINES = 600;

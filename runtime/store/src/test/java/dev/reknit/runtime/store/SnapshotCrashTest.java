@@ -3,11 +3,13 @@ package dev.reknit.runtime.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.testkit.crash.CrashSuite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Snapshots, crashed at each operation on files. */
 @Timeout(600)
+@Tag("integration")
 class SnapshotCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
