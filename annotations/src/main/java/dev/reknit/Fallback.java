@@ -41,9 +41,10 @@ public @interface Fallback {
 
     /**
      * The name of a method of this class, its superclasses or interfaces; any visibility; static if the guarded method
-     * is. It has the return type and parameters of the guarded method, optionally followed by the failure. Among
-     * overloads, the most specific matching failure type wins, and an overload without a failure comes last. A failure
-     * that matches none reaches the caller.
+     * is. It has the return type and parameters of the guarded method, optionally followed by the failure; or
+     * it takes only the failure. Among overloads with the parameters, the most specific matching failure type wins, and
+     * one without a failure comes last. Overloads that take only the failure follow those. A failure that matches none
+     * reaches the caller.
      */
     String fallbackMethod() default "";
 

@@ -1,14 +1,25 @@
 package dev.reknit.testkit;
 
+import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.CircuitBreaker;
+import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.RateLimit;
+import dev.reknit.RateLimitException;
+import dev.reknit.Retry;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.Guard;
 import dev.reknit.runtime.store.FolderStoreProvider;
 import dev.reknit.runtime.store.Stores;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -34,6 +45,12 @@ class IsolatedStoresTest {
 
         assertThat(FOLDERS).hasSize(7).allMatch(Files::notExists);
         assertThat(Stores.of(Environment.current())).isSameAs(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unannotatedTests_haveTheirOwnBreakersLimitsAndBudgets(boolean parallel) {
+        run(true, parallel, Guarded.class);
     }
 
     @Test
@@ -92,6 +109,48 @@ class IsolatedStoresTest {
             void sharesWithItsOuterInstance() {
                 opens();
             }
+        }
+    }
+
+    static class Guarded {
+        private static final Guard BREAKER =
+                Guard.of("breaker", policy(CircuitBreaker.class).with(CircuitBreaker::requestVolumeThreshold, 1));
+        private static final Guard LIMIT = Guard.of(
+                "limit",
+                policy(RateLimit.class)
+                        .with(RateLimit::name, "shared")
+                        .with(RateLimit::value, 1)
+                        .with(RateLimit::windowUnit, ChronoUnit.DAYS));
+        private static final Guard BUDGET = Guard.of(
+                "budget",
+                policy(Retry.class)
+                        .with(Retry::maxRetries, 1000)
+                        .with(Retry::jitter, 0)
+                        .with(Retry::budget, "shared"));
+
+        private final AtomicInteger attempts = new AtomicInteger();
+
+        private String fail() throws IOException {
+            attempts.incrementAndGet();
+            throw new IOException();
+        }
+
+        @RepeatedTest(2)
+        void opensTheBreaker() {
+            assertThatThrownBy(() -> BREAKER.call(this::fail)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> BREAKER.call(this::fail)).isInstanceOf(CircuitBreakerOpenException.class);
+        }
+
+        @RepeatedTest(2)
+        void usesTheLimitUp() {
+            assertThatThrownBy(() -> LIMIT.call(this::fail)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> LIMIT.call(this::fail)).isInstanceOf(RateLimitException.class);
+        }
+
+        @RepeatedTest(2)
+        void usesTheBudgetUp() {
+            assertThatThrownBy(() -> BUDGET.call(this::fail)).isInstanceOf(IOException.class);
+            assertThat(attempts).hasValueBetween(5, 1000);
         }
     }
 

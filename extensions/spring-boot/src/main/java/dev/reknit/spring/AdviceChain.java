@@ -48,6 +48,16 @@ final class AdviceChain extends ReflectiveMethodInvocation {
                 advice);
     }
 
+    private AdviceChain(Object target, Method method, @Nullable Object[] arguments, MethodInterceptor advice) {
+        super(target, target, method, arguments, target.getClass(), List.of(advice));
+    }
+
+    /** Runs advice and then the method, for a call that has not come through a proxy. */
+    static @Nullable Object call(Object target, Method method, @Nullable Object[] arguments, MethodInterceptor advice)
+            throws Throwable {
+        return new AdviceChain(target, method, arguments, advice).proceed();
+    }
+
     /** Returns all advice of a call. */
     static List<?> of(MethodInvocation call) {
         return (List<?>) Objects.requireNonNull(ReflectionUtils.getField(ADVICE, call));

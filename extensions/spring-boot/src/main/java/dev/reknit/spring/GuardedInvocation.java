@@ -53,7 +53,7 @@ final class GuardedInvocation implements MethodInterceptor {
         }
     }
 
-    private record Call(MethodInvocation invocation, List<Object> advice) implements MethodGuard.Call {
+    record Call(MethodInvocation invocation, List<Object> advice) implements MethodGuard.Call {
         @Override
         public Object self() {
             return ((ProxyMethodInvocation) invocation).getProxy();

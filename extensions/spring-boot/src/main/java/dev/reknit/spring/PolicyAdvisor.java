@@ -24,22 +24,25 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.util.ClassUtils;
 
 /**
  * Moves the policies of a woven method out into Spring's proxy where they must surround its transaction, or treat an
  * {@code @Async} method as blocking. As an ordinary advisor it is part of a proxy from the start, also of the early
  * reference in a cycle. It never causes a bean to be proxied.
  */
-final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
+final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, DisposableBean {
     private static final String TRANSACTION = "org.springframework.transaction.interceptor.TransactionInterceptor";
 
     /** Cached, because Spring asks about every method of every bean. */
@@ -62,9 +65,25 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
     private final Set<Method> steps = ConcurrentHashMap.newKeySet();
     private final Pointcut pointcut = new Guarded(null);
 
+    /** Null without {@code spring-tx}. */
+    private final @Nullable TransactionalCalls calls;
+
     PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions) {
         this.beans = beans;
         this.transactions = transactions;
+        calls = ClassUtils.isPresent(TRANSACTION, PolicyAdvisor.class.getClassLoader())
+                ? new TransactionalCalls(this::advisorBeans, transactions == Transactions.PER_ATTEMPT)
+                : null;
+        if (calls != null) {
+            calls.open();
+        }
+    }
+
+    @Override
+    public void destroy() {
+        if (calls != null) {
+            calls.close();
+        }
     }
 
     @Override
@@ -94,9 +113,20 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered {
                         proxy.addAdvisor(0, own);
                     }
                 }
+                if (calls != null) {
+                    calls.add(
+                            target(bean),
+                            beans.containsBeanDefinition(name)
+                                    && beans.getMergedBeanDefinition(name).isSingleton());
+                }
                 return bean;
             }
         };
+    }
+
+    private static Object target(Object bean) {
+        Object inner = AopProxyUtils.getSingletonTarget(bean);
+        return inner == null ? bean : target(inner);
     }
 
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {

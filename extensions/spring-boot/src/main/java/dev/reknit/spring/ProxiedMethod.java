@@ -24,8 +24,6 @@ final class ProxiedMethod {
     /** Whether Spring's executor would block on the returned future anyway. */
     private final boolean awaited;
 
-    private final AtomicBoolean warned = new AtomicBoolean();
-
     ProxiedMethod(Method woven, boolean async) {
         method = GuardedInvocation.find(woven.getDeclaringClass(), woven);
         awaited = async && method.asynchronous() && method.deferred() == null;
@@ -56,14 +54,25 @@ final class ProxiedMethod {
         return Boolean.TRUE.equals(details.getReturnType().getMethod("isSpy").invoke(details.invoke(null, target)));
     }
 
-    private final class Call implements MethodGuard.Call {
+    /** One call, with all its attempts. */
+    final class Call implements MethodGuard.Call {
         private final MethodInvocation invocation;
         private final List<Object> perAttempt;
         private final AtomicBoolean entered = new AtomicBoolean();
+        private volatile boolean failedInCallers;
 
         Call(MethodInvocation invocation, List<Object> perAttempt) {
             this.invocation = invocation;
             this.perAttempt = perAttempt;
+        }
+
+        boolean isTransactional() {
+            return !perAttempt.isEmpty();
+        }
+
+        /** Returns whether an attempt that is to be rolled back has run in a transaction that it did not begin. */
+        boolean hasFailedInCallersTransaction() {
+            return failedInCallers;
         }
 
         @Override
@@ -82,7 +91,10 @@ final class ProxiedMethod {
             List<Object> advice = new ArrayList<>(perAttempt);
             advice.add((MethodInterceptor) attempt::enter);
             if (!perAttempt.isEmpty() && method.deferred() == null) {
-                advice.add(1, new TransactionalAttempt(method, perAttempt.get(0), warned, attempt::failedInAdvice));
+                advice.add(
+                        1,
+                        new TransactionalAttempt(
+                                method, perAttempt.get(0), () -> failedInCallers = true, attempt::failedInAdvice));
             }
             try {
                 Object result = AdviceChain.run(invocation, advice);

@@ -3,11 +3,13 @@ package dev.reknit.spring;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.ExitHook;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -45,6 +47,7 @@ public final class ReknitApplication
     private final List<Environment> tests = new ArrayList<>();
     private List<Setting> settings = List.of();
     private volatile boolean running;
+    private volatile EarlyPlans plans = EarlyPlans.NONE;
     private @Nullable TestStores testStores;
 
     /** Null for an auxiliary context, such as Spring Cloud's bootstrap context. */
@@ -66,8 +69,11 @@ public final class ReknitApplication
     /** Beans may have added properties by now. */
     @Override
     public void afterSingletonsInstantiated() {
-        List<Setting> checked = checked();
+        List<Setting> checked = read();
+        Set<Site> withIdleSettings = ValueCheck.check(checked, context);
         takeOver(checked);
+        plans = EarlyPlans.of(context, withIdleSettings);
+        plans.planIn(Environment.system());
         // A test slice has only some of the beans, and perhaps no data source.
         if (context.containsBeanDefinition(WeavingCheck.BEAN)
                 && context.getEnvironment()
@@ -76,12 +82,6 @@ public final class ReknitApplication
             names.startStores();
             names.reportUnusedConfigurations();
         }
-    }
-
-    private List<Setting> checked() {
-        List<Setting> read = read();
-        ValueCheck.check(read, context);
-        return read;
     }
 
     private List<Setting> read() {
@@ -116,6 +116,7 @@ public final class ReknitApplication
             tests.add(test);
             takeOver(settings);
         }
+        plans.planIn(test);
         return () -> {
             synchronized (ALIVE) {
                 tests.remove(test);
@@ -132,7 +133,9 @@ public final class ReknitApplication
 
     private void refresh() {
         try {
-            takeOver(checked());
+            List<Setting> next = read();
+            ValueCheck.check(next, context);
+            takeOver(next);
         } catch (SettingException wrong) {
             Environment.system().publish(SpringCode.SPRING_REFRESH_REJECTED.with(wrong.getMessage()));
         }

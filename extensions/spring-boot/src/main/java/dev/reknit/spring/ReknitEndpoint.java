@@ -102,7 +102,7 @@ public final class ReknitEndpoint {
         }
         if (found.isEmpty()) {
             throw refused(
-                    "There is no breaker of this name. One appears with its first call; GET /actuator/reknit/breakers lists them.");
+                    "There is no breaker of this name. One outside a bean appears with its first call; GET /actuator/reknit/breakers lists them.");
         }
         found.forEach(change);
         return found;

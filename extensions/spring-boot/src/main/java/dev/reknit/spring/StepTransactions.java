@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.PointcutAdvisor;
@@ -36,7 +35,6 @@ final class StepTransactions implements Hooks.Around, BeanPostProcessor, Disposa
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
     private final Set<Class<?>> scoped = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean warned = new AtomicBoolean();
 
     StepTransactions(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -91,7 +89,7 @@ final class StepTransactions implements Hooks.Around, BeanPostProcessor, Disposa
                 ? List.of(
                         first,
                         new TransactionalAttempt(
-                                GuardedInvocation.find(method.getDeclaringClass(), method), first, warned, () -> {}))
+                                GuardedInvocation.find(method.getDeclaringClass(), method), first, () -> {}, () -> {}))
                 : List.of(first);
     }
 

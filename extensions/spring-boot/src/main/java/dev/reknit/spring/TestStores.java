@@ -20,7 +20,7 @@ import org.springframework.core.env.PropertyResolver;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The stores and locks of one test context. Spring caches contexts, so several with the same durable beans are alive
+ * The stores, locks, breakers and limits of one test context. Spring caches contexts, so several with the same durable beans are alive
  * at once. A store without a configured location, or with one that another context uses, gets a temporary folder.
  */
 final class TestStores {

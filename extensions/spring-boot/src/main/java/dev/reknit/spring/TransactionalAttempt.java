@@ -8,8 +8,11 @@ import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Stages;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
@@ -29,11 +33,11 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * would commit after a checked exception although a retry follows, and after the caller has received a timeout.
  *
  * @param transactions Spring's interceptor
- * @param warned whether a failure in the caller's transaction has been reported for this method
+ * @param failedInCallers is notified if the attempt is to be rolled back, but has joined the caller's transaction
  * @param failedOutsideDatabase is notified of a failure that neither the database nor the deadline has caused
  */
 record TransactionalAttempt(
-        GuardedMethod method, Object transactions, AtomicBoolean warned, Runnable failedOutsideDatabase)
+        GuardedMethod method, Object transactions, Runnable failedInCallers, Runnable failedOutsideDatabase)
         implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
@@ -62,21 +66,30 @@ record TransactionalAttempt(
     }
 
     private void failed(MethodInvocation call, Throwable failure) {
-        boolean repeated = method.annotation(Retry.class) != null
-                || method.annotation(Redundant.class) != null
-                || method.annotation(Hedge.class) != null;
-        if (isLate() || (repeated && !isToCommit(call, failure))) {
+        TransactionAttribute attribute = attribute(transactions, call.getMethod(), AdviceChain.targetClass(call));
+        if (isLate() || (attribute != null && rollsBack(attribute, isRepeated(method::annotation), failure))) {
             rollBack();
         }
     }
 
-    private boolean isToCommit(MethodInvocation call, Throwable failure) {
+    static @Nullable TransactionAttribute attribute(Object transactions, Method method, @Nullable Class<?> type) {
         TransactionAttributeSource source = ((TransactionInterceptor) transactions).getTransactionAttributeSource();
-        return source != null
-                && source.getTransactionAttribute(call.getMethod(), AdviceChain.targetClass(call))
-                        instanceof RuleBasedTransactionAttribute rules
-                && rules.getRollbackRules().stream()
-                        .anyMatch(each -> each instanceof NoRollbackRuleAttribute && each.getDepth(failure) >= 0);
+        return source == null ? null : source.getTransactionAttribute(method, type);
+    }
+
+    /** Returns whether a method with the given annotations makes further attempts. */
+    static boolean isRepeated(Function<Class<? extends Annotation>, @Nullable Annotation> annotations) {
+        return Stream.of(Retry.class, Redundant.class, Hedge.class).anyMatch(each -> annotations.apply(each) != null);
+    }
+
+    /** Applies the rollback rules. If attempts are repeated, only {@code noRollbackFor} exempts a failure. */
+    static boolean rollsBack(TransactionAttribute attribute, boolean repeated, Throwable failure) {
+        return attribute.rollbackOn(failure)
+                || (repeated
+                        && !(attribute instanceof RuleBasedTransactionAttribute rules
+                                && rules.getRollbackRules().stream()
+                                        .anyMatch(each -> each instanceof NoRollbackRuleAttribute
+                                                && each.getDepth(failure) >= 0)));
     }
 
     private boolean isLate() {
@@ -92,8 +105,8 @@ record TransactionalAttempt(
         }
         if (status.isNewTransaction() || status.hasSavepoint()) {
             status.setRollbackOnly();
-        } else if (status.hasTransaction() && !warned.getAndSet(true)) {
-            Environment.system().publish(SpringCode.SPRING_CALLER_TRANSACTION_FAILED.with(method.site()));
+        } else if (status.hasTransaction()) {
+            failedInCallers.run();
         }
     }
 }

@@ -1,16 +1,17 @@
 package dev.reknit.spring;
 
-import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.config.Overrides.Overridden;
 import dev.reknit.runtime.config.Setting;
 import dev.reknit.runtime.config.SettingException;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.time.SystemTime;
-import java.lang.reflect.Method;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.beans.BeansException;
+import java.util.Set;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tries settings on the guarded methods of all beans, because only a method's policy can validate a value. */
@@ -23,13 +24,20 @@ final class ValueCheck {
     /**
      * Validates the settings without applying them, and reports the explicit values that {@code reknit.defaults} replaces.
      *
+     * @return the methods for which a setting has no effect
      * @throws SettingException for the first method that rejects them, and is valid without them
      */
-    static void check(List<Setting> settings, ConfigurableApplicationContext context) {
+    static Set<Site> check(List<Setting> settings, ConfigurableApplicationContext context) {
+        Set<Site> idle = new HashSet<>();
         if (settings.isEmpty()) {
-            return;
+            return idle;
         }
         ValueCheck check = new ValueCheck();
+        check.with.add(event -> {
+            if (event instanceof Event.PolicyWithoutEffect found) {
+                idle.add(found.site());
+            }
+        });
         check.with
                 .configuration()
                 .supply(settings, context.getBeanFactory().getBeanClassLoader(), RuntimeKeys::canonical);
@@ -43,6 +51,7 @@ final class ValueCheck {
         if (deprecated.isPresent()) {
             classes.scanned().stream().filter(each -> !beans.contains(each)).forEach(each -> check.check(each, false));
         }
+        return idle;
     }
 
     private static boolean isDeprecated(Setting setting) {
@@ -50,21 +59,7 @@ final class ValueCheck {
     }
 
     private void check(Class<?> bean, boolean strict) {
-        for (Class<?> owner = bean;
-                owner != null && WeavingCheck.isOfApplication(owner);
-                owner = owner.getSuperclass()) {
-            try {
-                for (Method each : owner.isInterface() ? owner.getMethods() : owner.getDeclaredMethods()) {
-                    if (!each.isSynthetic()
-                            && !each.getName().startsWith(GuardedMethod.BODY_PREFIX)
-                            && Declared.of(each, owner).hasPolicies()) {
-                        check(GuardedInvocation.find(owner, each), bean, strict);
-                    }
-                }
-            } catch (LinkageError | IllegalStateException | BeansException cannotBeLookedAt) {
-                // Such as a handler that lives in a request. The first call logs any problem.
-            }
-        }
+        BeanMethods.forEach(bean, each -> check(each, bean, strict));
     }
 
     private void check(GuardedMethod method, Class<?> bean, boolean strict) {

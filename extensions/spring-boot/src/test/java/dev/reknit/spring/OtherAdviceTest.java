@@ -150,12 +150,11 @@ class OtherAdviceTest {
     }
 
     @Test
-    void recursionPastTheProxy_isStillGuarded() throws Exception {
+    void recursionPastTheProxy_leavesTheRetriesToTheOuterCall() throws Exception {
         Cyclic target = AopTestUtils.getTargetObject(cyclic);
         cyclic.book(() -> target.book(this::failsTwice));
-        assertThat(Rows.take(jdbc))
-                .as("inner attempts in one outer transaction")
-                .isEqualTo(3);
+        assertThat(attempts).hasValue(3);
+        assertThat(Rows.take(jdbc)).isEqualTo(1);
     }
 
     @Test

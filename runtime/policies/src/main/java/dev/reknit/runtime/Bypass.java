@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.ContainerTransactions;
 import dev.reknit.runtime.internal.UnguardedFailure;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * out. Unlike a direct call of the body, it passes other instrumentation of the method, such as a spy.
  *
  * <p>The caller marks its thread. The gate sends a marked call on the {@link Detour}, clears the mark and runs the
- * body, so recursive calls are guarded as usual. Only gates that have a bypass look for the mark. Thread-safe.
+ * body, so recursive calls are guarded as usual. Only gates that have a bypass look for the mark.
+ *
+ * <p>An unmarked call that {@linkplain ContainerTransactions#lacksTransaction lacks its transaction} takes the same
+ * detour, and is handed to the container. Thread-safe.
  */
 final class Bypass {
     private static final ThreadLocal<@Nullable Bypass> MARK = new ThreadLocal<>();
@@ -36,16 +40,34 @@ final class Bypass {
         return MARK.get() == this;
     }
 
+    /** Returns whether a call on an object is not for the woven policies. */
+    boolean takes(@Nullable Object self) {
+        return isMarked() || lackingTransaction(self) != null;
+    }
+
+    private @Nullable ContainerTransactions lackingTransaction(@Nullable Object self) {
+        for (ContainerTransactions each : ContainerTransactions.OPEN) {
+            if (self != null && each.lacksTransaction(self, way.method().method())) {
+                return each;
+            }
+        }
+        return null;
+    }
+
     Way way() {
         return way;
     }
 
-    /** Runs the body for a marked call, and returns its result as a finished run. */
+    /** Makes a call that this bypass {@link #takes}, and returns its result as a finished run. */
     Run runBody(@Nullable Object self, @Nullable Object[] arguments) {
+        ContainerTransactions container = isMarked() ? null : lackingTransaction(self);
         MARK.set(null);
         Run run = new Run(way, self, arguments, null, null, 0);
         try {
-            run.succeed(way.method().body().invoke(self, arguments));
+            run.succeed(
+                    container == null || self == null
+                            ? way.method().body().invoke(self, arguments)
+                            : container.callInTransactions(self, way.method().method(), arguments));
         } catch (Throwable failure) {
             throw Gate.undeclared(failure);
         }

@@ -291,8 +291,8 @@ public final class Environment {
     }
 
     /**
-     * Switches to another set of stores, durable objects and locks, such as that of a cached test context. The previous
-     * ones stay open.
+     * Switches to another set of stores, durable objects, locks, breakers, limits and budgets, such as that of a cached
+     * test context. The previous ones stay open.
      *
      * @param next a concurrent map that is empty, or was returned by this method
      * @return the previous set
@@ -302,6 +302,8 @@ public final class Environment {
         Map<Class<?>, Object> previous = parts;
         parts = next;
         if (previous != next) {
+            Object policies = next.computeIfAbsent(States.Table.class, any -> new States.Table(false));
+            previous.put(States.Table.class, states.switchTo((States.Table) policies));
             replan();
         }
         return previous;

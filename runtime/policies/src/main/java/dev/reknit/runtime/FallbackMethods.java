@@ -5,10 +5,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Methods that answer for another: they take the same parameters, optionally followed by the failure. */
+/**
+ * Methods that answer for another. They take its parameters, optionally followed by the failure, or only the failure.
+ */
 final class FallbackMethods {
     private final GuardedMethod guarded;
     private final Class<?>[] parameters;
@@ -33,24 +37,42 @@ final class FallbackMethods {
     private List<Answer> find(String attribute, String name) {
         List<Answer> found = new ArrayList<>();
         List<Answer> last = new ArrayList<>();
+        Map<Method, Class<? extends Throwable>> withFailureOnly = new LinkedHashMap<>();
         for (Method each : guarded.named(name)) {
             Class<?>[] takes =
                     inSource(each, Supertypes.parameters(each, guarded.method().getDeclaringClass()));
             boolean takesAll = takes.length >= parameters.length
                     && Arrays.equals(Arrays.copyOf(takes, parameters.length), parameters);
             if (takesAll && takes.length == parameters.length) {
-                Invoker body = invoker(attribute, each);
+                Invoker body = invoker(attribute, each, 0);
                 last.add(new Answer(Throwable.class, new WithoutFailure(body)));
             } else if (takesAll
                     && takes.length == parameters.length + 1
                     && Throwable.class.isAssignableFrom(takes[parameters.length])) {
                 insert(
-                        new Answer(takes[parameters.length].asSubclass(Throwable.class), invoker(attribute, each)),
+                        new Answer(takes[parameters.length].asSubclass(Throwable.class), invoker(attribute, each, 0)),
                         found);
+            } else if (takes.length == 1 && Throwable.class.isAssignableFrom(takes[0])) {
+                withFailureOnly.put(each, takes[0].asSubclass(Throwable.class));
             }
         }
         found.addAll(last);
+        List<Answer> rest = new ArrayList<>();
+        withFailureOnly.forEach((method, failure) -> {
+            if (found.isEmpty() || isMeant(method)) {
+                insert(new Answer(failure, invoker(attribute, method, parameters.length)), rest);
+            }
+        });
+        found.addAll(rest);
         return found;
+    }
+
+    /** Beside overloads that take the parameters, one that takes only a failure may belong to another method. */
+    private boolean isMeant(Method fallback) {
+        Method method = guarded.method();
+        return !suspends
+                && fallback.getGenericReturnType().equals(method.getGenericReturnType())
+                && (Modifier.isStatic(fallback.getModifiers()) || !Modifier.isStatic(method.getModifiers()));
     }
 
     /** Puts an answer before the first that takes a supertype. */
@@ -62,12 +84,16 @@ final class FallbackMethods {
         into.add(at, answer);
     }
 
-    private Invoker invoker(String attribute, Method fallback) {
+    /** Returns an invoker that drops the given number of leading arguments. */
+    private Invoker invoker(String attribute, Method fallback, int dropped) {
         if (Modifier.isStatic(guarded.method().getModifiers()) && !Modifier.isStatic(fallback.getModifiers())) {
             throw new IllegalArgumentException(attribute + " = \"" + fallback.getName() + "\" on " + guarded.site()
                     + ": must be static, since the method is");
         }
-        Invoker direct = guarded.invoker(fallback);
+        Invoker target = guarded.invoker(fallback);
+        Invoker direct = dropped == 0
+                ? target
+                : (self, given) -> target.invoke(self, Arrays.copyOfRange(given, dropped, given.length));
         return suspends ? withContinuationLast(direct, DeferredResults.isSuspend(fallback)) : direct;
     }
 

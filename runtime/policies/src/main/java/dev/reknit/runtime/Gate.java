@@ -195,7 +195,7 @@ public final class Gate {
     }
 
     private Way wayOf(@Nullable Object self) {
-        Bypass marked = markedBypass();
+        Bypass marked = bypassOf(self);
         if (marked != null) {
             return marked.way();
         }
@@ -218,7 +218,7 @@ public final class Gate {
                 || (slots == 0 && !quiet && !hasDetour(found));
     }
 
-    private WayCache ways(Environment environment) {
+    WayCache ways(Environment environment) {
         if (environment != Environment.system()) {
             return environment.ways(this);
         }
@@ -250,9 +250,9 @@ public final class Gate {
         return known;
     }
 
-    private @Nullable Bypass markedBypass() {
+    private @Nullable Bypass bypassOf(@Nullable Object self) {
         Bypass known = bypass;
-        return known != null && known.isMarked() ? known : null;
+        return known != null && known.takes(self) ? known : null;
     }
 
     /** Ways of their own for an environment. */
@@ -341,7 +341,7 @@ public final class Gate {
             run.fail(failure);
             return CallDriver.ended(run);
         }
-        Bypass marked = markedBypass();
+        Bypass marked = failure instanceof Detour ? bypassOf(self) : null;
         if (marked != null) {
             return marked.runBody(self, arguments);
         }
@@ -414,7 +414,7 @@ public final class Gate {
             Throwable failure,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Bypass marked = markedBypass();
+        Bypass marked = failure instanceof Detour ? bypassOf(self) : null;
         if (marked != null) {
             return marked.runBody(self, arguments).value();
         }

@@ -51,6 +51,11 @@ final class IdlePolicies {
         if (built && !found.isEmpty()) {
             found.removeAll(among(written(method, inForce)));
         }
+        if (configured.isUsed()) {
+            List<Found> inLists = ConfiguredFailures.among(inForce);
+            inLists.removeAll(ConfiguredFailures.among(written(method, inForce)));
+            found.addAll(inLists);
+        }
         for (Found each : found) {
             environment.configuration().withoutEffect(method.site(), configured, each);
         }

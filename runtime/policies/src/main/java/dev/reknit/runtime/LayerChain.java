@@ -1,9 +1,11 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.internal.ContainerTransactions;
 import dev.reknit.runtime.internal.UnguardedFailure;
 import dev.reknit.runtime.metrics.Counter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,12 @@ final class LayerChain {
     private long waitNanos;
     private boolean skipsAttempt;
 
+    /** Selects the failures that belong to the owner of the caller's transaction; null outside of one. */
+    private final @Nullable Predicate<Throwable> ofCallersTransaction;
+
+    /** Whether the outcome is a policy's rejection, so that the attempt has changed nothing. */
+    private boolean rejected;
+
     /** What the driver is to do. */
     enum Step {
         /** Make an attempt and settle its outcome. */
@@ -61,7 +69,7 @@ final class LayerChain {
      *
      * @param tickets what the call was given on its way, by slot; null for nothing
      */
-    LayerChain(Run run, Way way, long @Nullable [] tickets) {
+    LayerChain(Run run, Way way, long @Nullable [] tickets, @Nullable Attempt body) {
         this.run = run;
         this.plan = way.plan();
         this.layers = plan.around(run, way, tickets);
@@ -69,6 +77,19 @@ final class LayerChain {
         this.left = first(Admission.LEFT, way, tickets);
         this.at = layers.length - 1;
         this.entered = Math.min(stopped, left) - 1;
+        this.ofCallersTransaction =
+                ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain() ? null : joined(run, body);
+    }
+
+    private static @Nullable Predicate<Throwable> joined(Run run, @Nullable Attempt body) {
+        Predicate<Throwable> any = null;
+        for (ContainerTransactions each : ContainerTransactions.OPEN) {
+            Predicate<Throwable> own = each.joinedBy(run.self(), run.method().method(), body);
+            if (own != null) {
+                any = any == null ? own : any.or(own);
+            }
+        }
+        return any;
     }
 
     private int first(long ticket, Way way, long @Nullable [] tickets) {
@@ -137,6 +158,7 @@ final class LayerChain {
         }
         if (stopped < layers.length) {
             run.reject(outcome);
+            rejected = true;
         } else {
             run.fail(outcome);
         }
@@ -158,6 +180,7 @@ final class LayerChain {
     Step ended() {
         at = abandonedBy == NOBODY ? layers.length - 1 : abandonedBy;
         abandonedBy = NOBODY;
+        rejected = false;
         return settle();
     }
 
@@ -166,7 +189,7 @@ final class LayerChain {
         while (at >= 0) {
             Throwable before = run.failure();
             entered = at - 1;
-            if (before instanceof UnguardedFailure) {
+            if (before instanceof UnguardedFailure || mustPassOn(before)) {
                 leave(layers[at--]);
                 continue;
             }
@@ -191,6 +214,16 @@ final class LayerChain {
         }
         run.end();
         return Step.DONE;
+    }
+
+    /** Returns whether the current layer would go on in a transaction that contains the rows of the failed attempt. */
+    private boolean mustPassOn(@Nullable Throwable failure) {
+        return ofCallersTransaction != null
+                && failure != null
+                && !rejected
+                && run.durableAttempts() == null
+                && plan.callsAgain(at)
+                && ofCallersTransaction.test(failure);
     }
 
     /** The stage that a layer put in place is complete: asks the layers outside it. */
@@ -289,6 +322,7 @@ final class LayerChain {
             leave(layers[at]);
         }
         run.reject(rejection);
+        rejected = true;
         at--;
         return settle();
     }

@@ -93,6 +93,21 @@ public final class MethodGuard {
         return guard;
     }
 
+    /** Returns a guard that serves only to {@link #plan} a method. It shares the state of the method's own guard. */
+    public static MethodGuard forPlanning(GuardedMethod method) {
+        return new MethodGuard(method.site().owner(), Gate.of(new GuardTarget.Found(method), Way.SLOTS), false, false);
+    }
+
+    /**
+     * Plans a method before its first call, so that its breaker and meters exist. The plan follows changes of the
+     * configuration while this guard is reachable.
+     *
+     * @param type the class of the objects; null for a static method
+     */
+    public void plan(@Nullable Class<?> type, Environment environment) {
+        Way unused = gate.ways(environment).of(type);
+    }
+
     /**
      * Runs code that calls the method once, and disables the woven policies for that call. A failure that precedes the
      * body, such as that of a stub, is wrapped in an {@code UnguardedFailure}.

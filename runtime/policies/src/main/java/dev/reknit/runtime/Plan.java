@@ -1,8 +1,5 @@
 package dev.reknit.runtime;
 
-import dev.reknit.Fallback;
-import dev.reknit.Redundant;
-import dev.reknit.Retry;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
@@ -97,7 +94,18 @@ final class Plan {
 
     /** Whether it has a policy that has something called with the arguments of an attempt that failed. */
     boolean callsAgain() {
-        return has(Retry.class) || has(Redundant.class) || has(Fallback.class);
+        for (int i = 0; i < policies.size(); i++) {
+            if (callsAgain(i)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a policy is one of those. */
+    boolean callsAgain(int policy) {
+        String name = policies.get(policy).name();
+        return name.equals("Retry") || name.equals("Redundant") || name.equals("Fallback");
     }
 
     /** Whether it has the policy of an annotation. */

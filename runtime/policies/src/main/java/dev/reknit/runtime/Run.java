@@ -115,7 +115,7 @@ public final class Run {
         this.trace = way.plan().isEmpty() || method instanceof PooledMethod
                 ? null
                 : CallTrace.begin(environment, method.site());
-        this.layers = new LayerChain(this, way, tickets);
+        this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
     }
 

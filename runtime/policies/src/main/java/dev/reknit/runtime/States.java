@@ -24,9 +24,12 @@ public final class States {
     /** No class has so many guards on purpose. */
     private static final int MANY = 1_000;
 
-    private final PerClass<Map<Key, Object>> byClass;
+    /** The states of fields and stores, which last as long as their objects. */
+    private final Table lasting;
+
+    private volatile Table ofPolicies;
     private final PerClass<Map<String, MethodStatus>> methods;
-    private final Map<Key, Object> byName = new ConcurrentHashMap<>();
+
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
 
     /**
@@ -35,7 +38,8 @@ public final class States {
      * @param isSystem whether it is that of the system's environment
      */
     States(boolean isSystem) {
-        byClass = maps(isSystem);
+        lasting = new Table(isSystem);
+        ofPolicies = new Table(isSystem);
         methods = maps(isSystem);
     }
 
@@ -46,6 +50,27 @@ public final class States {
                 return new ConcurrentHashMap<>();
             }
         };
+    }
+
+    /** A set of states. */
+    static final class Table {
+        private final PerClass<Map<Key, Object>> byClass;
+        private final Map<Key, Object> byName = new ConcurrentHashMap<>();
+
+        Table(boolean outlivesClasses) {
+            byClass = maps(outlivesClasses);
+        }
+    }
+
+    /** Gives plans that are made from now on other breakers, limits and budgets, and returns the previous ones. */
+    Table switchTo(Table next) {
+        Table previous = ofPolicies;
+        ofPolicies = next;
+        return previous;
+    }
+
+    private List<Table> tables() {
+        return List.of(ofPolicies, lasting);
     }
 
     /** The name of a state within its class, or among named ones. */
@@ -78,7 +103,11 @@ public final class States {
     }
 
     <S> S of(Class<?> bean, String method, Class<S> type, Supplier<S> make) {
-        Map<Key, Object> states = byClass.get(bean);
+        return of(ofPolicies, bean, method, type, make);
+    }
+
+    private <S> S of(Table table, Class<?> bean, String method, Class<S> type, Supplier<S> make) {
+        Map<Key, Object> states = table.byClass.get(bean);
         if (states.isEmpty()) {
             remember(bean);
         }
@@ -87,7 +116,7 @@ public final class States {
 
     /** Returns the state of a field, creating it on first use. */
     public <S> S ofField(Site field, Class<S> type, Supplier<S> make) {
-        return of(field.owner(), field.member(), type, make);
+        return of(lasting, field.owner(), field.member(), type, make);
     }
 
     /** Apart from the other states, because these ask for it while they are made. */
@@ -125,17 +154,17 @@ public final class States {
     }
 
     <S> S named(String name, Class<S> type, Supplier<S> make) {
-        return type.cast(byName.computeIfAbsent(new Key(name, type), any -> make.get()));
+        return type.cast(ofPolicies.byName.computeIfAbsent(new Key(name, type), any -> make.get()));
     }
 
     /** Replaces named state, such as that of a reopened store. */
     public <S> void replaceNamed(String name, Class<S> type, S state) {
-        byName.put(new Key(name, type), state);
+        lasting.byName.put(new Key(name, type), state);
     }
 
     /** Removes named state, unless it has been replaced. */
     public <S> void removeNamed(String name, Class<S> type, S state) {
-        byName.remove(new Key(name, type), state);
+        lasting.byName.remove(new Key(name, type), state);
     }
 
     /** Discards all named states and those of a loader's classes, and returns the names of both. */
@@ -145,19 +174,23 @@ public final class States {
             Class<?> bean = each.get();
             if (bean != null && bean.getClassLoader() == loader) {
                 names.add(bean.getName());
-                byClass.remove(bean);
+                tables().forEach(table -> table.byClass.remove(bean));
                 methods.remove(bean);
                 classes.remove(each);
             }
         }
-        byName.keySet().forEach(each -> names.add(each.name));
-        byName.clear();
+        for (Table table : tables()) {
+            table.byName.keySet().forEach(each -> names.add(each.name));
+            table.byName.clear();
+        }
         return names;
     }
 
     /** Discards the states of one method. */
     void discard(Site method) {
-        byClass.get(method.owner()).keySet().removeIf(each -> each.name.equals(method.member()));
+        for (Table table : tables()) {
+            table.byClass.get(method.owner()).keySet().removeIf(each -> each.name.equals(method.member()));
+        }
         methods.get(method.owner()).remove(method.member());
     }
 
@@ -167,10 +200,10 @@ public final class States {
         for (WeakReference<Class<?>> each : classes) {
             Class<?> bean = each.get();
             if (bean != null) {
-                collect(Optional.of(bean), byClass.get(bean), type, found);
+                tables().forEach(table -> collect(Optional.of(bean), table.byClass.get(bean), type, found));
             }
         }
-        collect(Optional.empty(), byName, type, found);
+        tables().forEach(table -> collect(Optional.empty(), table.byName, type, found));
         return found;
     }
 
@@ -195,10 +228,10 @@ public final class States {
         for (WeakReference<Class<?>> each : classes) {
             Class<?> bean = each.get();
             if (bean != null) {
-                collectManaged(Optional.of(bean), byClass.get(bean), found);
+                tables().forEach(table -> collectManaged(Optional.of(bean), table.byClass.get(bean), found));
             }
         }
-        collectManaged(Optional.empty(), byName, found);
+        tables().forEach(table -> collectManaged(Optional.empty(), table.byName, found));
         return found;
     }
 

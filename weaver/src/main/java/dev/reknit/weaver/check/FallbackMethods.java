@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
@@ -62,16 +63,36 @@ final class FallbackMethods {
                 fitting.add(each.method());
             }
         }
+        if (fitting.isEmpty()) {
+            for (Located each : named) {
+                if (takesOnlyFailure(each.method())) {
+                    fitting.add(each.method());
+                }
+            }
+        }
         return fitting;
+    }
+
+    private boolean takesOnlyFailure(MethodModel fallback) {
+        Type[] taken = parameters(fallback);
+        return taken.length == 1 && isFailure(taken[0]);
+    }
+
+    private boolean isFailure(Type type) {
+        return type.getSort() == Type.OBJECT && types.mayBe(type.getInternalName(), THROWABLE.getInternalName());
+    }
+
+    /** Returns the type of failures that a fitting method takes; null if it takes the parameters alone. */
+    private @Nullable Type failure(MethodModel fallback) {
+        Type[] taken = parameters(fallback);
+        return Arrays.equals(taken, parameters(at.guarded())) ? null : taken[taken.length - 1];
     }
 
     /** Whether one method takes the parameters of another, and then at most the failure. */
     private boolean takes(MethodModel fallback, MethodModel method) {
         Type[] wanted = parameters(method);
         Type[] taken = parameters(fallback);
-        boolean withFailure = taken.length == wanted.length + 1
-                && taken[wanted.length].getSort() == Type.OBJECT
-                && types.mayBe(taken[wanted.length].getInternalName(), THROWABLE.getInternalName());
+        boolean withFailure = taken.length == wanted.length + 1 && isFailure(taken[wanted.length]);
         return (withFailure || taken.length == wanted.length)
                 && Arrays.equals(Arrays.copyOf(taken, wanted.length), wanted);
     }
@@ -95,9 +116,8 @@ final class FallbackMethods {
             return;
         }
         StandIn.check(at, problems, ATTRIBUTE, fallback);
-        Type[] taken = parameters(fallback);
-        if (taken.length > parameters(method).length) {
-            Type failure = taken[taken.length - 1];
+        Type failure = failure(fallback);
+        if (failure != null) {
             if (!failures.mayApplyTo(failure.getInternalName())) {
                 error(
                         null,
@@ -111,10 +131,10 @@ final class FallbackMethods {
 
     /** A method without a failure among its parameters answers for all. */
     private void warnOfNamesakes(List<MethodModel> fallbacks) {
-        int failure = parameters(at.guarded()).length;
+
         List<Type> taken = new ArrayList<>();
         for (MethodModel each : fallbacks) {
-            taken.add(parameters(each).length > failure ? parameters(each)[failure] : THROWABLE);
+            taken.add(Objects.requireNonNullElse(failure(each), THROWABLE));
         }
         Namesakes.warnOfParameters(failures, at, problems, taken);
     }
@@ -126,6 +146,9 @@ final class FallbackMethods {
         withFailure[parameters.length] = THROWABLE;
         return Display.signature(method.isStatic(), method.result(), name, parameters) + ", "
                 + Display.signature(method.isStatic(), method.result(), name, withFailure)
+                + (parameters.length == 0
+                        ? ""
+                        : ", " + Display.signature(method.isStatic(), method.result(), name, new Type[] {THROWABLE}))
                 + " or with a class of failures instead of Throwable";
     }
 

@@ -1,7 +1,7 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.runtime.internal.ForeignFailures;
 import java.util.List;
-import java.util.Map;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -12,25 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class Namesakes {
     private static final String PACKAGE = "dev/reknit/";
 
-    /** By policies, what they throw. */
-    private static final Map<String, String> THROWN = Map.of(
-            "Timeout", "TimeoutException",
-            "CircuitBreaker", "CircuitBreakerOpenException",
-            "RateLimit", "RateLimitException",
-            "Bulkhead", "BulkheadException");
-
-    /** By the names of exceptions, the policies that they are taken to come from. */
-    private static final Map<String, String> TAKEN_FOR = Map.of(
-            "TimeoutException", "Timeout",
-            "TimeoutExceededException", "Timeout",
-            "CircuitBreakerOpenException", "CircuitBreaker",
-            "CallNotPermittedException", "CircuitBreaker",
-            "RateLimitException", "RateLimit",
-            "RateLimitExceededException", "RateLimit",
-            "RequestNotPermitted", "RateLimit",
-            "BulkheadException", "Bulkhead",
-            "BulkheadFullException", "Bulkhead");
-
     private Namesakes() {}
 
     /** Whether an exception is named as one of ours and is another. */
@@ -39,9 +20,7 @@ public final class Namesakes {
     }
 
     private static @Nullable String policy(Type type) {
-        String name = type.getSort() == Type.OBJECT ? type.getInternalName() : "";
-        String simple = name.substring(Math.max(name.lastIndexOf('/'), name.lastIndexOf('$')) + 1);
-        return name.equals(PACKAGE + simple) ? null : TAKEN_FOR.get(simple);
+        return type.getSort() == Type.OBJECT ? ForeignFailures.policy(type.getClassName()) : null;
     }
 
     /** Warns of one in a list of a method that has the policy which throws ours, unless ours is there, too. */
@@ -89,7 +68,7 @@ public final class Namesakes {
     }
 
     private static Type ours(String policy) {
-        return Type.getObjectType(PACKAGE + THROWN.get(policy));
+        return Type.getType(ForeignFailures.thrownBy(policy));
     }
 
     private static boolean covers(Subject at, List<Type> types, Type ours) {

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.config;
 
+import dev.reknit.TimeoutException;
+import dev.reknit.runtime.internal.ForeignFailures;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
@@ -268,8 +270,14 @@ public final class Overrides {
         try {
             found = Class.forName(name, false, bean.getClassLoader());
         } catch (ClassNotFoundException | LinkageError missing) {
+            String policy = ForeignFailures.policy(name);
             throw new IllegalArgumentException(
-                    "there is no class " + name + "; allowed: binary names of subclasses of " + bound.getName()
+                    "there is no class " + name
+                            + (policy == null
+                                    ? ""
+                                    : ", and @" + policy + " throws "
+                                            + ForeignFailures.thrownBy(policy).getName())
+                            + "; allowed: binary names of subclasses of " + bound.getName()
                             + ", such as com.acme.Foo$Inner",
                     missing);
         }
@@ -279,7 +287,13 @@ public final class Overrides {
         return found;
     }
 
-    private static Object array(Method attribute, List<?> elements) {
+    /** The JDK's timeout in a list also stands for that of {@code @Timeout}, as in settings from other libraries. */
+    private static Object array(Method attribute, List<?> configured) {
+        List<Object> elements = new ArrayList<>(configured);
+        if (elements.contains(java.util.concurrent.TimeoutException.class)
+                && !elements.contains(TimeoutException.class)) {
+            elements.add(TimeoutException.class);
+        }
         Object array = Array.newInstance(attribute.getReturnType().getComponentType(), elements.size());
         for (int i = 0; i < elements.size(); i++) {
             Array.set(array, i, elements.get(i));

@@ -41,6 +41,15 @@ final class FallbackCases {
             return "";
         }
 
+        @Fallback(fallbackMethod = "none")
+        String ofSeveral(String article, int amount) {
+            return "";
+        }
+
+        String none(IllegalStateException failure) {
+            return "";
+        }
+
         @Fallback(fallbackMethod = "fromInterface")
         String inherited() {
             return "";
@@ -87,7 +96,7 @@ final class FallbackCases {
         @Fallback(fallbackMethod = "cahced")
         @Expect("error: @Fallback.fallbackMethod = \"cahced\": there is no method of that name in"
                 + " dev.reknit.weaver.check.cases.FallbackCases$Wrong or its supertypes; perhaps \"cached\" was meant;"
-                + " allowed: String cahced(String), String cahced(String, Throwable)"
+                + " allowed: String cahced(String), String cahced(String, Throwable), String cahced(Throwable)"
                 + " or with a class of failures instead of Throwable")
         String misspelt(String article) {
             return "";
@@ -96,7 +105,7 @@ final class FallbackCases {
         @Fallback(fallbackMethod = "cached")
         @Expect("error: @Fallback.fallbackMethod = \"cached\": has the wrong signature: found String"
                 + " cached(int), static void cached(); allowed: String cached(String), String cached(String,"
-                + " Throwable) or with a class of failures instead of Throwable")
+                + " Throwable), String cached(Throwable) or with a class of failures instead of Throwable")
         String parameters(String article) {
             return "";
         }
@@ -136,6 +145,17 @@ final class FallbackCases {
                 + " declare it static")
         static String ofClass(int article) {
             return "";
+        }
+
+        @Fallback(fallbackMethod = "zero")
+        @Expect("error: @Fallback.fallbackMethod = \"zero\": zero(Exception) returns int, not what failureOnly(String)"
+                + " returns; allowed: java.lang.String")
+        String failureOnly(String article) {
+            return "";
+        }
+
+        int zero(Exception failure) {
+            return 0;
         }
 
         @Fallback(fallbackMethod = "itself")

@@ -1,0 +1,253 @@
+package dev.reknit.spring;
+
+import dev.reknit.Step;
+import dev.reknit.Workflow;
+import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.FailureMatcher;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.internal.ContainerTransactions;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.core.MethodClassKey;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Keeps the rows of failed attempts from committing where {@link PolicyAdvisor} cannot give each attempt its own
+ * transaction. Inside the caller's transaction, a transactional method passes its failure on. A retried one that is
+ * called on {@code this} outside of any transaction gets those that the proxy would begin. Needs {@code spring-tx}.
+ */
+final class TransactionalCalls implements ContainerTransactions {
+    private static final Set<Integer> JOINING = Set.of(
+            TransactionDefinition.PROPAGATION_REQUIRED,
+            TransactionDefinition.PROPAGATION_SUPPORTS,
+            TransactionDefinition.PROPAGATION_MANDATORY);
+    private static final Set<Integer> BEGINNING = Set.of(
+            TransactionDefinition.PROPAGATION_REQUIRED,
+            TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+            TransactionDefinition.PROPAGATION_NESTED);
+
+    private final Supplier<Stream<Advisor>> advisors;
+    private final boolean perAttempt;
+    private final Map<MethodClassKey, Transactional> methods = new ConcurrentHashMap<>();
+    private final Set<Class<?>> examined = ConcurrentHashMap.newKeySet();
+    private final Set<Method> reported = ConcurrentHashMap.newKeySet();
+
+    /** Several contexts may have beans of one class, and a unit test may have objects of it that are no beans. */
+    private final Set<Object> singletons =
+            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+
+    private final Set<Class<?>> scoped = ConcurrentHashMap.newKeySet();
+
+    /**
+     * A transactional method of a bean, with policies.
+     *
+     * @param repeated whether a policy makes further attempts
+     * @param ownTransactions whether the proxy applies the policies, so that woven ones never run in its transaction
+     * @param guard applies the policies to a call that lacks a transaction; null if none is to be begun
+     */
+    private record Transactional(
+            TransactionInterceptor advice,
+            TransactionAttribute attribute,
+            boolean repeated,
+            boolean ownTransactions,
+            @Nullable ProxiedMethod guard) {}
+
+    /** Marks a transaction that contains the rows of a failed attempt. Spring suspends and discards it with that. */
+    private record FailedAttempt(Throwable failure) implements TransactionSynchronization {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof FailedAttempt that && that.failure == failure;
+        }
+
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(failure);
+        }
+    }
+
+    TransactionalCalls(Supplier<Stream<Advisor>> advisors, boolean perAttempt) {
+        this.advisors = advisors;
+        this.perAttempt = perAttempt;
+    }
+
+    void open() {
+        OPEN.add(this);
+    }
+
+    void close() {
+        OPEN.remove(this);
+    }
+
+    /** Registers the object behind a bean's proxies. */
+    void add(Object bean, boolean singleton) {
+        Class<?> type = ClassUtils.getUserClass(bean);
+        if (!WeavingCheck.isOfApplication(type)) {
+            return;
+        }
+        if (!examined.contains(type)) {
+            examine(type);
+            examined.add(type);
+        }
+        if (singleton) {
+            singletons.add(bean);
+        } else {
+            scoped.add(type);
+        }
+    }
+
+    private void examine(Class<?> type) {
+        List<TransactionInterceptor> all = advisors.get()
+                .map(Advisor::getAdvice)
+                .filter(TransactionInterceptor.class::isInstance)
+                .map(TransactionInterceptor.class::cast)
+                .toList();
+        try {
+            for (TransactionInterceptor advice : all) {
+                ReflectionUtils.doWithMethods(
+                        type, method -> examine(method, type, advice), TransactionalCalls::mayBeTransactional);
+            }
+        } catch (IllegalStateException missingOptionalType) {
+            // Spring cannot read the methods of such a class either, so they have no transactions.
+        }
+    }
+
+    /** An annotation on the class does not apply to its private methods. */
+    private static boolean mayBeTransactional(Method method) {
+        return ReflectionUtils.USER_DECLARED_METHODS.matches(method)
+                && !Modifier.isStatic(method.getModifiers())
+                && (!Modifier.isPrivate(method.getModifiers())
+                        || MergedAnnotations.from(method).stream()
+                                .anyMatch(each -> each.getType().getSimpleName().equals("Transactional")));
+    }
+
+    private void examine(Method method, Class<?> type, TransactionInterceptor advice) {
+        TransactionAttribute attribute = TransactionalAttempt.attribute(advice, method, type);
+        if (attribute == null) {
+            return;
+        }
+        Declared declared = Declared.of(method);
+        int propagation = attribute.getPropagationBehavior();
+        if (!declared.isGuarded() || !(JOINING.contains(propagation) || BEGINNING.contains(propagation))) {
+            return;
+        }
+        boolean repeated = TransactionalAttempt.isRepeated(declared::annotation);
+        boolean own = perAttempt && declared.isWoven();
+        boolean begins = own && repeated && BEGINNING.contains(propagation) && isBlockingCall(method, declared);
+        methods.putIfAbsent(
+                new MethodClassKey(method, type),
+                new Transactional(advice, attribute, repeated, own, begins ? new ProxiedMethod(method, false) : null));
+    }
+
+    /** {@link StepTransactions} begins the transactions of steps. */
+    private static boolean isBlockingCall(Method method, Declared declared) {
+        GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
+        return !guarded.returnsLater()
+                && declared.annotation(Step.class) == null
+                && declared.annotation(Workflow.class) == null;
+    }
+
+    private @Nullable Transactional find(@Nullable Object self, Method method) {
+        if (self == null) {
+            return null;
+        }
+        Class<?> type = ClassUtils.getUserClass(self);
+        Transactional found = methods.get(new MethodClassKey(method, type));
+        return found != null && (scoped.contains(type) || singletons.contains(self)) ? found : null;
+    }
+
+    @Override
+    public boolean lacksTransaction(Object self, Method method) {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            return false;
+        }
+        Transactional found = find(self, method);
+        return found != null && found.guard != null;
+    }
+
+    @Override
+    public @Nullable Object callInTransactions(Object self, Method method, @Nullable Object[] arguments)
+            throws Throwable {
+        Transactional found = Objects.requireNonNull(find(self, method));
+        return AdviceChain.call(
+                self, method, arguments, Objects.requireNonNull(found.guard).around(List.of(found.advice)));
+    }
+
+    @Override
+    public @Nullable Predicate<Throwable> joinedBy(@Nullable Object self, Method method, @Nullable Object call) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+            return null;
+        }
+        if (call instanceof ProxiedMethod.Call proxied && proxied.isTransactional()) {
+            return failure -> proxied.hasFailedInCallersTransaction() && passOn(method, failure);
+        }
+        Predicate<Throwable> rollsBack =
+                call instanceof GuardedInvocation.Call client ? ofClient(client, method) : ofWoven(self, method);
+        return failure -> isFromFailedAttempt(failure) || (rollsBack.test(failure) && passOn(method, failure));
+    }
+
+    /** The policies of a generated client, such as a repository, surround its transactional advice. */
+    private static Predicate<Throwable> ofClient(GuardedInvocation.Call call, Method method) {
+        Optional<TransactionAttribute> joining = call.advice().stream()
+                .filter(TransactionInterceptor.class::isInstance)
+                .map(each -> TransactionalAttempt.attribute(each, method, AdviceChain.targetClass(call.invocation())))
+                .filter(each -> each != null && JOINING.contains(each.getPropagationBehavior()))
+                .findFirst();
+        return failure -> joining.isPresent() && joining.get().rollbackOn(failure);
+    }
+
+    /** Woven policies run in the current transaction whatever the propagation is, because no proxy is inside them. */
+    private Predicate<Throwable> ofWoven(@Nullable Object self, Method method) {
+        Transactional found = find(self, method);
+        if (self == null || found == null || (!found.ownTransactions && hasBegun(self, method))) {
+            return failure -> false;
+        }
+        return failure -> TransactionalAttempt.rollsBack(found.attribute, found.repeated, failure);
+    }
+
+    /** Spring names a transaction after the method that has begun it. */
+    private static boolean hasBegun(Object self, Method method) {
+        String name = TransactionSynchronizationManager.getCurrentTransactionName();
+        return ClassUtils.getQualifiedMethodName(method, self.getClass()).equals(name);
+    }
+
+    /** Records the failure for the policies of enclosing calls in the same transaction, and returns true. */
+    private boolean passOn(Method method, Throwable failure) {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new FailedAttempt(failure));
+        }
+        if (reported.add(method)) {
+            Environment.current()
+                    .publish(SpringCode.SPRING_CALLER_TRANSACTION_FAILED.with(
+                            ClassUtils.getQualifiedMethodName(method)));
+        }
+        return true;
+    }
+
+    private static boolean isFromFailedAttempt(Throwable failure) {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .anyMatch(each -> each instanceof FailedAttempt attempt
+                                && FailureMatcher.hasCause(failure, cause -> cause == attempt.failure));
+    }
+}
