@@ -51,9 +51,8 @@
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+        <!-- .ci/coverage passes its agent in this property. -->
         <argLine></argLine>
-        <!-- Coverage: -Djacoco.skip=false; reports in target/site/jacoco. -->
-        <jacoco.skip>true</jacoco.skip>
         <!-- The test tiers of CONTRIBUTING.md. A module with only integration tests sets unit.phase to none and
              integration.groups to nothing. An execution in slow.phase runs only with -Pslow. -->
         <unit.phase>test</unit.phase>
@@ -468,31 +467,6 @@
                             <configuration>
                                 <groups>${integration.groups}</groups>
                             </configuration>
-                        </execution>
-                    </executions>
-                </plugin>
-                <plugin>
-                    <groupId>org.jacoco</groupId>
-                    <artifactId>jacoco-maven-plugin</artifactId>
-                    <version>0.8.15</version>
-                    <executions>
-                        <execution>
-                            <id>coverage-agent</id>
-                            <goals>
-                                <goal>prepare-agent</goal>
-                            </goals>
-                            <configuration>
-                                <includes>
-                                    <include>dev.reknit.*</include>
-                                </includes>
-                            </configuration>
-                        </execution>
-                        <execution>
-                            <id>coverage-report</id>
-                            <phase>verify</phase>
-                            <goals>
-                                <goal>report</goal>
-                            </goals>
                         </execution>
                     </executions>
                 </plugin>

@@ -34,6 +34,8 @@
     </modules>
 
     <properties>
+        <!-- The long scenarios. They run by the Maven plugin, by the agent on the newer Java, and with -Pslow in every way. -->
+        <scenarios.long>**/UnloggedChanges*Test.java,**/EffectsTest.java,**/ArgumentsTest.java,**/ManualTest.java,**/*MatrixTest.java</scenarios.long>
         <unpublished>true</unpublished>
         <!-- The newest that is not the -jdk5 variant. -->
         <byte-buddy-maven-plugin.version>1.18.7</byte-buddy-maven-plugin.version>
@@ -116,4 +118,13 @@
             </plugins>
         </pluginManagement>
     </build>
+
+    <profiles>
+        <profile>
+            <id>slow</id>
+            <properties>
+                <scenarios.long>none</scenarios.long>
+            </properties>
+        </profile>
+    </profiles>
 </project>

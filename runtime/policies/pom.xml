@@ -129,10 +129,6 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>org.jacoco</groupId>
-                <artifactId>jacoco-maven-plugin</artifactId>
-            </plugin>
             <!-- Lincheck transforms loaded classes, which then have no parameter names (JDK-8240908), so it has a JVM
                  of its own. -->
             <plugin>

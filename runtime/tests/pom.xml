@@ -13,6 +13,8 @@
     <description>Whole policies, stores and durable objects, in classes that the Maven plugin weaves.</description>
 
     <properties>
+        <!-- Not repeated on virtual threads, except with -Pslow: tests in which nothing blocks, and most of durable objects. -->
+        <virtual.threads.omitted>**/retry/*,**/fallback/*,**/metrics/*,**/redundancy/*,**/ColdStartTest.java,**/SetupErrorsTest.java,%regex[.*/durable/(?!AtomicUnit|CallersWithMonitors|DurableObject|GuardedWait|LettingGo|Outbox|Verification).*]</virtual.threads.omitted>
         <unpublished>true</unpublished>
     </properties>
 
@@ -68,10 +70,6 @@
                         </configuration>
                     </execution>
                 </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.jacoco</groupId>
-                <artifactId>jacoco-maven-plugin</artifactId>
             </plugin>
             <!-- Weaves as in any build. Other classes go through gates of their own, such as those of earlier releases. -->
             <plugin>
@@ -141,6 +139,7 @@
                                 <exclude>dev/reknit/runtime/durable/LostCheckpointsTest.java</exclude>
                                 <exclude>dev/reknit/runtime/durable/ManyObjectsTest.java</exclude>
                                 <exclude>dev/reknit/runtime/durable/MovedClassTest.java</exclude>
+                                <exclude>${virtual.threads.omitted}</exclude>
                             </excludes>
                             <systemPropertyVariables>
                                 <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
@@ -151,4 +150,13 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>slow</id>
+            <properties>
+                <virtual.threads.omitted>none</virtual.threads.omitted>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -55,6 +55,10 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <argLine>-javaagent:${reknit.agent.jar} ${test.jvm.options} -Xshare:auto</argLine>
+                    <excludes>
+                        <exclude>**/*$*</exclude>
+                        <exclude>${scenarios.long}</exclude>
+                    </excludes>
                 </configuration>
                 <executions>
                     <execution>
@@ -66,6 +70,7 @@
                         <configuration>
                             <jvm>${newer.java.home}/bin/java</jvm>
                             <reportNameSuffix>newer-java</reportNameSuffix>
+                            <excludes combine.self="override"/>
                         </configuration>
                     </execution>
                 </executions>

@@ -102,6 +102,10 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <excludedGroups>own-weaver</excludedGroups>
+                    <excludes>
+                        <exclude>**/*$*</exclude>
+                        <exclude>${scenarios.long}</exclude>
+                    </excludes>
                 </configuration>
                 <executions>
                     <!-- Both engines at once: a call is guarded by one of them. -->

@@ -108,6 +108,10 @@
                 <configuration>
                     <argLine>-javaagent:${org.aspectj:aspectjweaver:jar} ${test.jvm.options} -Xshare:auto</argLine>
                     <excludedGroups>own-weaver</excludedGroups>
+                    <excludes>
+                        <exclude>**/*$*</exclude>
+                        <exclude>${scenarios.long}</exclude>
+                    </excludes>
                 </configuration>
                 <executions>
                     <execution>

@@ -65,6 +65,10 @@
                     <systemPropertyVariables>
                         <reknit.agent.jar>${reknit.agent.jar}</reknit.agent.jar>
                     </systemPropertyVariables>
+                    <excludes>
+                        <exclude>**/*$*</exclude>
+                        <exclude>${scenarios.long}</exclude>
+                    </excludes>
                 </configuration>
             </plugin>
         </plugins>

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class CollectionEditsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("integration")
     void randomChanges_areRecoveredAfterEveryCommit(CollectionKind kind) {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
             disk = new SimulatedDisk();

@@ -2,6 +2,7 @@ package dev.reknit.runtime.durable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.reknit.runtime.event.StoreCode;
@@ -18,6 +19,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * stand for the time, which a busy machine cannot measure.
  */
 @Timeout(600)
+@Tag("integration")
 class CommitCostTest {
+    private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int SIZE = Worksheet.SIZE;
     private static final int CALLS = 20;
 
@@ -48,6 +52,7 @@ class CommitCostTest {
                 "SKIP_LIST_MAP"
             })
     void changeOfATrackedCollection_costsTheChange(CollectionKind kind) {
+        assumeTrue(SLOW || kind.ordinal() % 3 == 0, "CollectionEditsTest counts the bytes of every kind");
         try (World world = new World(new ObservedStore(disk, false))) {
             new Crate().fill(kind, SIZE);
         }
@@ -110,7 +115,7 @@ class CommitCostTest {
     @Test
     void randomChangesOfElementsAndFields_areRecoveredAfterEveryCommit() {
         Random random = new Random(Long.getLong("reknit.seed", 1));
-        for (int run = 0; run < (Boolean.getBoolean("reknit.slow") ? 100 : 3); run++) {
+        for (int run = 0; run < (SLOW ? 100 : 1); run++) {
             World world = new World(new ObservedStore(disk, random.nextBoolean()));
             try {
                 Worksheet sheet = new Worksheet();

@@ -203,7 +203,7 @@ class DeletionTest {
         CrashSuite suite = CrashSuite.of(Deleting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
                 ? suite.seeds(0, 6).secondCrashes(20).run()
-                : suite.seeds(0, 2).operations(7).secondCrashes(500).run();
+                : suite.seeds(0, 2).operations(17).secondCrashes(500).run();
         assertThat(report.operations()).isGreaterThan(60);
     }
 }

@@ -22,7 +22,7 @@ class DurableCrashTest {
         CrashSuite suite = CrashSuite.of(() -> new DurableScenario(mode));
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).run()
-                : suite.seeds(0, 3).operations(19).secondCrashes(900).run();
+                : suite.seeds(0, 3).operations(53).secondCrashes(900).run();
         assertThat(report.operations()).isGreaterThan(100);
     }
 }

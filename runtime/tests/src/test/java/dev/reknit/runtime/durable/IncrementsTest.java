@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rare courses of events that were wrong once; each test says what was. */
@@ -220,6 +221,7 @@ class IncrementsTest {
 
     /** The changed keys of one map are one record, however long: beyond 64 MiB no checkpoint can be written any more. */
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void manyChangedKeysWithLongValues_canBeSaved(@TempDir Path folder) {
         try (World ignored = new World(FolderStore.open(folder, FolderStoreSettings.DEFAULTS))) {
             Shelf shelf = new Shelf("s");

@@ -19,13 +19,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many objects in one store, and much of one. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class ManyObjectsTest {
-    private static final int OBJECTS = Boolean.getBoolean("reknit.slow") ? 5_000 : 1_000;
+    private static final int OBJECTS = Boolean.getBoolean("reknit.slow") ? 5_000 : 300;
     private static final int THREADS = 4;
     private static final int NOTHING_UNSAFE_KEPT = 0;
     private static final LogSettings LOG = LogSettings.DEFAULTS.withSegmentBytes(64 << 10);

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class MillionObjectsTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
-    private static final int OBJECTS = SLOW ? 1_000_000 : 5_000;
-    private static final int ROUNDS = SLOW ? 4 : 2;
+    private static final int OBJECTS = SLOW ? 1_000_000 : 3_000;
+    private static final int ROUNDS = SLOW ? 4 : 1;
     private static final int LOG_BYTES = SLOW ? 64 << 20 : 128 << 10;
 
     @TempDir

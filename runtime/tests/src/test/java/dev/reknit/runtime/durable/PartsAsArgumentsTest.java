@@ -19,12 +19,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A call is given a part of the state that cannot log its changes, and changes it without having read it there. */
+@Tag("integration")
 class PartsAsArgumentsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 

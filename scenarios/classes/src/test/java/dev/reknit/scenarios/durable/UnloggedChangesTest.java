@@ -12,6 +12,7 @@ import dev.reknit.scenarios.durable.Club.Change;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Changes by reflection, through indexes and through views are saved by a commit, and undone by a rollback. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
+@Tag("integration")
 class UnloggedChangesTest {
     private final Path folder;
     private Run run;
