@@ -10,7 +10,7 @@
 
     <artifactId>reknit-runtime-tests</artifactId>
     <name>Reknit: tests of the runtime</name>
-    <description>Whole policies, stores and durable objects, in classes that the Maven plugin weaves.</description>
+    <description>Whole policies and durable objects, in classes that the Maven plugin weaves.</description>
 
     <properties>
         <!-- Not repeated on virtual threads, except with -Pslow: tests in which nothing blocks, and most of durable objects. -->

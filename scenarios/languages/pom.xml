@@ -88,6 +88,10 @@
                                 <!-- Besides what is annotated, every other method. -->
                                 <argLine>-javaagent:${project.basedir}/../../../agent/target/reknit-agent.jar=rules=${project.basedir}/../every-method.rules ${test.jvm.options} -Xshare:auto</argLine>
                                 <reportNameSuffix>by-agent</reportNameSuffix>
+                                <excludes>
+                                    <exclude>**/*$*</exclude>
+                                    <exclude>${scenarios.long}</exclude>
+                                </excludes>
                                 <systemPropertyVariables>
                                     <languages.rules>true</languages.rules>
                                 </systemPropertyVariables>

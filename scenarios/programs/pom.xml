@@ -12,6 +12,9 @@
     <description>Ordinary classes with durable state, beside a plain twin that is never restarted.</description>
 
     <properties>
+        <!-- All tests here are integration tests: each program is crashed many times. -->
+        <unit.phase>none</unit.phase>
+        <integration.groups/>
         <!-- What the compiler wrote is the twin; the same, woven, is what is tested. -->
         <programs.woven>${project.build.directory}/woven</programs.woven>
     </properties>

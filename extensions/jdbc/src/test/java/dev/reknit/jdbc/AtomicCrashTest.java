@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * must be the same then, and have all that was acknowledged.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class AtomicCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int UNUSED_TYPE = 99;

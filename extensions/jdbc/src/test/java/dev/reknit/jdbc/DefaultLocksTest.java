@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -62,6 +63,7 @@ class DefaultLocksTest {
 
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+    @Tag("integration")
     void containersThatShareAStore_haveOneLeader() throws Exception {
         try (PostgresServer server = new PostgresServer();
                 StoreUser configured =

@@ -7,10 +7,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Transactions of rows and objects on the databases other than PostgreSQL. */
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+@Tag("integration")
 class DialectTransactionsTest {
     private static MySqlServer mariaDb;
     private static MySqlServer mySql;

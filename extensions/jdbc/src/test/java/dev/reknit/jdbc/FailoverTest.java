@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -23,6 +24,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** The server fails while it is written to, and a synchronous standby takes over. */
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Timeout(300)
+@Tag("integration")
 class FailoverTest {
     private static final int ENOUGH = 200;
 

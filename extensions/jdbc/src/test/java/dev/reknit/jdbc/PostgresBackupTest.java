@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongBinaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(120)
 @ReknitTest
+@Tag("integration")
 class PostgresBackupTest {
     private final LongBinaryOperator deposits = WovenClasses.make(LongBinaryOperator.class, "Deposits");
 

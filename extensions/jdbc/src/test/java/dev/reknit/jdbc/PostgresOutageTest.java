@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores and locks through outages and asynchronous failovers of PostgreSQL. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+@Tag("integration")
 class PostgresOutageTest extends NetworkFaults {
     private static PostgresServer server;
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -44,6 +45,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** What is different with a real server. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(300)
+@Tag("integration")
 class PostgresTest {
     private static final List<JdbcConnectionPool> POOLS = new ArrayList<>();
     private static PostgresServer server;

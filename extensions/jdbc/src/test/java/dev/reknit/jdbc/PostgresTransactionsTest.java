@@ -10,10 +10,12 @@ import java.sql.Connection;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Transactions of rows and objects on PostgreSQL. */
+@Tag("integration")
 class PostgresTransactionsTest {
     private static PostgresServer server;
 

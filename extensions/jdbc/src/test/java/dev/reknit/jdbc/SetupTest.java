@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.UUID;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +102,7 @@ class SetupTest {
                 "jdbc:mysql://shop:hunter2@HOST/shop?sslMode=wrong",
                 "jdbc:h2:relative;PASSWORD=hunter2"
             })
+    @Tag("integration")
     void passwordOfAWrongUrl_appearsNowhere(String wrong) throws IOException {
         StringBuffer logged = new StringBuffer();
         Logger driver = Logger.getLogger("org.postgresql.Driver");

@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Shared stores with a lease per object, and the processes that still use them. */
 @Timeout(300)
+@Tag("integration")
 class SharedMigrationTest {
     private final TestDatabase database = newDatabase();
     private String name = "carts";

@@ -40,6 +40,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -51,6 +52,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * the other on a disk, and they share a lock. The seed ({@code -Dreknit.firstSeed}) fixes the transactions, but not the timing.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class TransactionModelTest {
     private static final long SEED = Long.getLong("reknit.firstSeed", 51);
     private static final int THREADS = 6;

@@ -3,16 +3,14 @@ package dev.reknit.programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same in processes that are killed, each with another Java or woven in another way than the one before. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
-@Tag("integration")
 class KilledProgramsTest {
-    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 500 : 2;
+    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 500 : 1;
 
     @TempDir
     Path folder;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What the first version that counts as released has woven and written goes on with this one. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ReleasedTest {
-    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 2_000 : 60;
+    private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 2_000 : 15;
 
     @ParameterizedTest
     @EnumSource

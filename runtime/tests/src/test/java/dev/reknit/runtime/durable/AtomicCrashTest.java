@@ -22,7 +22,7 @@ class AtomicCrashTest {
         CrashSuite suite = CrashSuite.of(() -> new AtomicScenario(severalStores));
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).secondCrashes(150).run()
-                : suite.seeds(0, 2).operations(37).secondCrashes(5_000).run();
+                : suite.seeds(0, 2).operations(71).secondCrashes(5_000).run();
         assertThat(report.operations()).isGreaterThan(100);
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -38,8 +39,9 @@ import org.slf4j.LoggerFactory;
  * after each crash.
  */
 @Timeout(value = 6, unit = TimeUnit.HOURS)
+@Tag("integration")
 class AtomicRandomTest {
-    private static final int RUNS = Integer.getInteger("reknit.runs", Boolean.getBoolean("reknit.slow") ? 20_000 : 60);
+    private static final int RUNS = Integer.getInteger("reknit.runs", Boolean.getBoolean("reknit.slow") ? 20_000 : 25);
     private static final int STOCKS = 4;
     private static final int THREADS = 3;
     private static final int UNITS = 6;

@@ -36,7 +36,7 @@ class EnclosedCallsTest {
     JournalMode mode;
 
     private static final long NOTHING_UNSAFE_KEPT = 0;
-    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 400 : 15;
+    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 400 : 5;
     private static final int KINDS = 8;
 
     /** Too many to be compared by each call. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost of one keyed object does not depend on the number of others. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class KeyedCostTest {
     private static final int FEW = Boolean.getBoolean("reknit.slow") ? 10_000 : 1_000;
     private static final int REQUESTS = 200;

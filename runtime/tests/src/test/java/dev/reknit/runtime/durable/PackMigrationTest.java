@@ -9,12 +9,16 @@ import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store with a checkpoint file for each key, as earlier versions wrote it, moves into a pack. */
 class PackMigrationTest {
+    /** Outside the slow tier, each seed crashes a different sample of the operations. */
+    private static final int STRIDE = Boolean.getBoolean("reknit.slow") ? 1 : 19;
+
     private static final int FEW = 12;
     private static final int MANY = 1_001;
 
@@ -31,10 +35,11 @@ class PackMigrationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    @Tag("integration")
     void crashAtEachOperation_losesNothing(int seed) {
         Map<String, byte[]> before = filePerKey(FEW).files();
         boolean isStruck = true;
-        for (int operation = 1; isStruck; operation++) {
+        for (int operation = 1 + 2 * seed % STRIDE; isStruck; operation += STRIDE) {
             SimulatedDisk disk = new SimulatedDisk();
             before.forEach(disk::put);
             World world = new World(disk);
