@@ -121,6 +121,11 @@
             <artifactId>jakarta.servlet-api</artifactId>
             <scope>provided</scope>
         </dependency>
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>provided</scope>
+        </dependency>
         <!-- Spring's classes about health have its annotations, which the compiler looks for. -->
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
@@ -234,10 +239,34 @@
             <artifactId>assertj-core</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- Has the agent built first. Its jar is on the class path of started applications only. -->
+        <dependency>
+            <groupId>dev.reknit</groupId>
+            <artifactId>reknit-agent</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
     </dependencies>
 
     <build>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <systemPropertyVariables>
+                        <reknit.test.agentJar>${project.basedir}/../../agent/target/reknit-agent.jar</reknit.test.agentJar>
+                        <reknit.test.newerJava>${newer.java.home}</reknit.test.newerJava>
+                    </systemPropertyVariables>
+                </configuration>
+            </plugin>
             <plugin>
                 <groupId>dev.reknit</groupId>
                 <artifactId>reknit-maven-plugin</artifactId>

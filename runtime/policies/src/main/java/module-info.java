@@ -32,6 +32,7 @@ module dev.reknit.policies {
             dev.reknit.springboot,
             dev.reknit.state,
             dev.reknit.store,
+            dev.reknit.testkit,
             dev.reknit.weaver,
             dev.reknit.workflow,
             reknit.cluster;

@@ -20,6 +20,11 @@ public final class Startup {
 
     private Startup() {}
 
+    /** Returns whether the agent runs in this JVM. */
+    public static synchronized boolean isInstalled() {
+        return installed;
+    }
+
     /** Starts the agent; a second time, says that it runs already. */
     // Plain code: see ReknitAgent.
     public static synchronized void start(@Nullable String arguments, Instrumentation jvm, boolean attached) {

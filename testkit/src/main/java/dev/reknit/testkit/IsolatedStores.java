@@ -18,7 +18,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Gives each test instance empty stores and new breakers, limits and budgets from its construction on, and each test
- * class others for its static methods. JUnit detects this extension; it acts only if the parameter {@value #PARAMETER} is true.
+ * class others for its static methods. JUnit detects this extension; it acts only if the parameter
+ * {@value #PARAMETER} is true.
  *
  * @hidden Internal; not part of the API.
  */

@@ -2,6 +2,7 @@ package dev.reknit.testkit;
 
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.internal.MissingWeaving;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -9,8 +10,11 @@ import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,11 +27,11 @@ final class Unwoven extends Throwable {
     /** What AspectJ's compiler and agent add to a class begins so, or has this in its name. */
     private static final List<String> BY_ASPECTJ = List.of("ajc$", "_aroundBody");
 
-    private Unwoven(String classes) {
+    private Unwoven(Set<Class<?>> classes) {
         super(
-                "weaving is missing for " + classes
-                        + ", so the policies there did nothing: run the tests with Maven, or with"
-                        + " -javaagent:reknit-agent.jar; an IDE's own compiler does not weave",
+                "weaving is missing for " + classes.stream().map(Class::getName).collect(Collectors.joining(", "))
+                        + ", so the annotations there did nothing. Weave them in the build, or add the dependency"
+                        + " dev.reknit:reknit-agent; otherwise, " + MissingWeaving.remedy(classes),
                 null,
                 false,
                 false);
@@ -35,23 +39,26 @@ final class Unwoven extends Throwable {
 
     /** Looks at the classes that the code of a test names; null if there is nothing to say. */
     static @Nullable Unwoven of(Class<?> test) {
-        TreeSet<String> found = new TreeSet<>();
+        Set<Class<?>> found = new TreeSet<>(Comparator.comparing(Class::getName));
         for (String name : named(test)) {
             try {
                 Class<?> type = Class.forName(name.replace('/', '.'), false, test.getClassLoader());
                 if (isUnwoven(type)) {
-                    found.add(type.getName());
+                    found.add(type);
                 }
             } catch (ClassNotFoundException | LinkageError | RuntimeException notToBeLookedAt) {
                 // The test's own failure says more.
             }
         }
-        return found.isEmpty() ? null : new Unwoven(String.join(", ", found));
+        return found.isEmpty() ? null : new Unwoven(found);
     }
 
     static boolean isUnwoven(Class<?> type) {
         if (GeneratedClasses.isContainerMade(type.getName(), type.isSynthetic())) {
             return false;
+        }
+        if (MissingWeaving.isUnwovenDurable(type)) {
+            return true;
         }
         boolean annotated = false;
         for (Method each : type.getDeclaredMethods()) {

@@ -40,9 +40,9 @@ class UnwovenTest {
     @Test
     void annotatedClassThatNobodyWove_isNamedWithTheCure() {
         assertThat(Unwoven.of(UsesWeather.class))
-                .hasToString("weaving is missing for " + Weather.class.getName()
-                        + ", so the policies there did nothing: run the tests with Maven, or with"
-                        + " -javaagent:reknit-agent.jar; an IDE's own compiler does not weave");
+                .hasMessageStartingWith("weaving is missing for " + Weather.class.getName() + ", so")
+                .hasMessageFindingMatch(
+                        "an IDE's own compiler.*-javaagent:\\S+reknit-agent.*\\.jar=scan=.*test-classes\"?$");
     }
 
     @Test

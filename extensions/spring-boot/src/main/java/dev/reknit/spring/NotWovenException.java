@@ -4,7 +4,20 @@ package dev.reknit.spring;
 public final class NotWovenException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
-    NotWovenException(String message) {
-        super(message);
+    private final String problem;
+    private final String remedy;
+
+    NotWovenException(String problem, String remedy) {
+        super(problem + "\n" + remedy);
+        this.problem = problem;
+        this.remedy = remedy;
+    }
+
+    String problem() {
+        return problem;
+    }
+
+    String remedy() {
+        return remedy;
     }
 }

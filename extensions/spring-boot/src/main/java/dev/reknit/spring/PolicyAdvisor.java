@@ -234,7 +234,11 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
                         transactional ? SpringCode.SPRING_TRANSACTION_SHARED : SpringCode.SPRING_ASYNC_NOT_BLOCKING;
                 Environment.system().publish(code.with(target.getName(), method.getName()));
             }
-            return (transactional || async) && declared.isWoven();
+            if ((transactional || async) && declared.isWoven()) {
+                WeavingCheck.requireBody(method);
+                return true;
+            }
+            return false;
         }
     }
 }

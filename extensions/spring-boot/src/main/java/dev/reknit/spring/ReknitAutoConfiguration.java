@@ -66,8 +66,8 @@ public class ReknitAutoConfiguration {
     }
 
     @Bean(WeavingCheck.BEAN)
-    static WeavingCheck reknitWeavingCheck(ConfigurableListableBeanFactory beans, ReknitProperties properties) {
-        return new WeavingCheck(beans, properties.weaving().check());
+    static WeavingCheck reknitWeavingCheck(ConfigurableApplicationContext context, ReknitProperties properties) {
+        return new WeavingCheck(context, properties.weaving().check());
     }
 
     @Bean

@@ -71,7 +71,7 @@ public record ReknitProperties(
 
     /** What is done about beans that nobody wove. */
     public enum Check {
-        /** They are named in the log. */
+        /** They are named in the log; a durable one stops the start. */
         WARN,
         /** The application does not start. */
         FAIL,

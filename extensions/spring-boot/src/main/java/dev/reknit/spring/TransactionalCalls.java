@@ -162,7 +162,8 @@ final class TransactionalCalls implements ContainerTransactions {
     /** {@link StepTransactions} begins the transactions of steps. */
     private static boolean isBlockingCall(Method method, Declared declared) {
         GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
-        return !guarded.returnsLater()
+        return guarded.hasBody()
+                && !guarded.returnsLater()
                 && declared.annotation(Step.class) == null
                 && declared.annotation(Workflow.class) == null;
     }

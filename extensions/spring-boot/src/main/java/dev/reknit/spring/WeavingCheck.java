@@ -7,26 +7,32 @@ import dev.reknit.Redundant;
 import dev.reknit.Replicated;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.internal.MissingWeaving;
 import dev.reknit.spring.ReknitProperties.Check;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.StringUtils;
 
 /**
- * Reports annotated beans whose classes are not woven, which shows in the lack of {@code reknit$} members.
+ * Reports annotated beans whose classes are not woven, which shows in the lack of {@code reknit$} members. An
+ * unwoven durable class fails the start.
  */
 final class WeavingCheck implements SmartInitializingSingleton {
     static final String BEAN = "reknitWeavingCheck";
-    static final String CURE = """
-            Add the plugin to pom.xml:
+    private static final String PLUGIN = """
+            For builds, add the plugin to pom.xml:
 
                 <plugin>
                     <groupId>dev.reknit</groupId>
@@ -41,19 +47,18 @@ final class WeavingCheck implements SmartInitializingSingleton {
                     </executions>
                 </plugin>
 
-            or start the application with -javaagent:reknit-agent.jar. \
-            reknit.weaving.check = off disables this check.""".formatted(Objects.requireNonNullElse(
+""".formatted(Objects.requireNonNullElse(
             WeavingCheck.class.getPackage().getImplementationVersion(), "THAT OF THE STARTER"));
 
     private static final String WOVEN = "reknit$";
     private static final List<Class<? extends Annotation>> OF_STATE =
             List.of(Checkpointed.class, Journaled.class, Atomic.class, Replicated.class);
 
-    private final ConfigurableListableBeanFactory beans;
+    private final ConfigurableApplicationContext context;
     private final Check check;
 
-    WeavingCheck(ConfigurableListableBeanFactory beans, Check check) {
-        this.beans = beans;
+    WeavingCheck(ConfigurableApplicationContext context, Check check) {
+        this.context = context;
         this.check = check;
     }
 
@@ -62,25 +67,64 @@ final class WeavingCheck implements SmartInitializingSingleton {
         if (check == Check.OFF) {
             return;
         }
-        Set<String> unwoven = new TreeSet<>();
+        Set<Class<?>> unwoven = new TreeSet<>(Comparator.comparing(Class::getName));
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
         for (String each : beans.getBeanDefinitionNames()) {
             for (Class<?> own = ApplicationClasses.classOf(each, beans); own != null; own = own.getSuperclass()) {
                 if (isNotWoven(own)) {
-                    unwoven.add(own.getName());
+                    unwoven.add(own);
                 }
             }
+        }
+        ApplicationClasses classes = new ApplicationClasses(context);
+        // An IDE may also have compiled durable classes that are no beans. Under -javaagent, where the annotations have
+        // no class loader, loading classes here could change the order in which they are woven.
+        if (Checkpointed.class.getClassLoader() != null
+                && (!unwoven.isEmpty() || MissingWeaving.isAnyFromFolder(classes.ofBeans()))) {
+            classes.scanned().stream().filter(WeavingCheck::isUnwovenDurable).forEach(unwoven::add);
         }
         if (unwoven.isEmpty()) {
             return;
         }
-        String found = "Reknit's annotations have no effect on these beans, because their classes are not woven: "
-                + String.join(", ", unwoven) + ".";
-        if (check == Check.FAIL) {
-            throw new NotWovenException(found);
+        String names = unwoven.stream().map(Class::getName).collect(Collectors.joining(", "));
+        boolean durable = unwoven.stream().anyMatch(WeavingCheck::isUnwovenDurable);
+        if (durable || check == Check.FAIL) {
+            throw new NotWovenException(
+                    (durable
+                                    ? "Durable objects would start empty and save nothing"
+                                    : "Reknit's annotations have no effect")
+                            + ", because these classes are not woven: " + names + ".",
+                    remedy(unwoven));
         }
         Environment.system()
                 .publish(SpringCode.SPRING_BEANS_NOT_WOVEN.with(
-                        String.join(", ", unwoven), CURE.strip().replaceAll("\\s+", " ")));
+                        names, remedy(unwoven).replaceAll("\\n *", " ")));
+    }
+
+    private static String remedy(Set<Class<?>> unwoven) {
+        String agent = StringUtils.capitalize(MissingWeaving.remedy(unwoven))
+                + "\nWith the optional dependency dev.reknit:reknit-agent, the starter attaches the agent by itself.\n";
+        return (MissingWeaving.isAnyFromFolder(unwoven) ? agent + PLUGIN : PLUGIN + agent)
+                + "reknit.weaving.check = off disables this check.";
+    }
+
+    private static boolean isUnwovenDurable(Class<?> type) {
+        try {
+            return MissingWeaving.isUnwovenDurable(type);
+        } catch (LinkageError missingOptionalType) {
+            return false;
+        }
+    }
+
+    /** Fails for a method that was woven after its class had loaded, and so cannot leave its policies to a proxy. */
+    static void requireBody(Method method) {
+        Class<?> type = method.getDeclaringClass();
+        if (!MissingWeaving.hasMember(type, WOVEN)) {
+            throw new NotWovenException(
+                    type.getName() + " was loaded before the agent was attached, so the policies of " + method.getName()
+                            + " cannot surround its transaction or executor.",
+                    StringUtils.capitalize(MissingWeaving.remedy(List.of(type))));
+        }
     }
 
     private static boolean isNotWoven(Class<?> type) {
@@ -88,9 +132,10 @@ final class WeavingCheck implements SmartInitializingSingleton {
             return false;
         }
         try {
-            return !hasMember(type, WOVEN)
+            return !MissingWeaving.hasMember(type, WOVEN)
                     && !isByAspectJ(type)
-                    && (Stream.of(type.getDeclaredMethods()).anyMatch(WeavingCheck::needsWeaving)
+                    && (isUnwovenDurable(type)
+                            || Stream.of(type.getDeclaredMethods()).anyMatch(WeavingCheck::needsWeaving)
                             || Stream.of(type.getDeclaredFields())
                                     .anyMatch(each -> each.isAnnotationPresent(Redundant.class)));
         } catch (LinkageError cannotBeLookedAt) {
@@ -101,7 +146,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
     /** By annotations wherever they stand: on supertypes, or on other annotations. */
     private static boolean needsWeaving(Method method) {
         Declared declared = Declared.of(method);
-        return declared.isGuarded()
+        return (declared.isGuarded() && !declared.isWoven())
                 || (!Modifier.isAbstract(method.getModifiers())
                         && OF_STATE.stream().anyMatch(each -> declared.annotation(each) != null));
     }
@@ -113,11 +158,6 @@ final class WeavingCheck implements SmartInitializingSingleton {
     }
 
     static boolean isByAspectJ(Class<?> type) {
-        return hasMember(type, "ajc$");
-    }
-
-    private static boolean hasMember(Class<?> type, String prefix) {
-        return Stream.concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredFields()))
-                .anyMatch(each -> each.getName().startsWith(prefix));
+        return MissingWeaving.hasMember(type, "ajc$");
     }
 }

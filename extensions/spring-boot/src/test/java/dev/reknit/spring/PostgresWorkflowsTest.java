@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The same with a shared store in the application's PostgreSQL, and with commits that the server rejects. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+@Tag("integration")
 class PostgresWorkflowsTest extends WorkflowsTest {
     @AutoClose
     private static PostgresServer server;

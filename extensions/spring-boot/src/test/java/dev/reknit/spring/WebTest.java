@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,6 +44,7 @@ import org.springframework.web.context.annotation.RequestScope;
 /** Applications behind real servers. */
 @ExtendWith(OutputCaptureExtension.class)
 @org.junit.jupiter.api.Timeout(180)
+@Tag("integration")
 class WebTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private ConfigurableApplicationContext context;

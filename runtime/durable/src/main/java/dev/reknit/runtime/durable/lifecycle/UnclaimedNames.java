@@ -3,7 +3,10 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.Checkpointed;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.internal.MissingWeaving;
+import dev.reknit.runtime.store.StoreException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,26 @@ final class UnclaimedNames {
         for (String each : names) {
             if (CLASS.matcher(each).matches() && !isDurable(each, type.type().getClassLoader()) && claimed.add(each)) {
                 tell(each, identity.name());
+            }
+        }
+    }
+
+    /** Reports the stored classes that the application has, but whose objects it would construct empty. */
+    void reportUnwoven(@Nullable ClassLoader loader) {
+        Set<String> names;
+        try {
+            names = store.contents().names();
+        } catch (StoreException unreadable) {
+            return; // The objects in a damaged file report it when they are constructed.
+        }
+        for (String each : names) {
+            try {
+                Class<?> type = CLASS.matcher(each).matches() ? Class.forName(each, false, loader) : null;
+                if (type != null && MissingWeaving.isUnwovenDurable(type)) {
+                    store.report(StoreCode.RECOVERY_CLASS_NOT_WOVEN, each, MissingWeaving.remedy(List.of(type)));
+                }
+            } catch (ClassNotFoundException | LinkageError absent) {
+                // The first class that begins as a new one reports it.
             }
         }
     }

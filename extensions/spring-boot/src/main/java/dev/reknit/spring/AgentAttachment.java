@@ -1,0 +1,21 @@
+package dev.reknit.spring;
+
+import dev.reknit.runtime.internal.MissingWeaving;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringApplicationRunListener;
+import org.springframework.core.NativeDetector;
+
+/** Attaches the agent, if it is needed and present, before Spring loads the classes of beans. */
+final class AgentAttachment implements SpringApplicationRunListener {
+    /** Does not wait for {@code starting}, because the type of its parameter differs between Spring Boot 3 and 4. */
+    AgentAttachment(SpringApplication application, String[] arguments) {
+        if (!NativeDetector.inNativeImage()) {
+            // The main class of a test is its runner.
+            MissingWeaving.attachAgent(application.getAllSources().stream()
+                    .filter(Class.class::isInstance)
+                    .<Class<?>>map(Class.class::cast)
+                    .findFirst()
+                    .orElse(null));
+        }
+    }
+}

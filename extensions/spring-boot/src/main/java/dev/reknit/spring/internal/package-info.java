@@ -1,0 +1,5 @@
+/** Services for JUnit; not part of the API. Start reading at {@link dev.reknit.spring.internal.AgentSessionListener}. */
+@NullMarked
+package dev.reknit.spring.internal;
+
+import org.jspecify.annotations.NullMarked;
