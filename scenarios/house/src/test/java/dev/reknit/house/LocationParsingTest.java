@@ -26,9 +26,11 @@ class LocationParsingTest {
             AbstractWeaveMojo Path.of each
             AbstractWeaveMojo Path.of project.getBuild
             AttachCommand Path.of Startup.class
+            MissingWeaving Path.of URI.create
             Place new File new
             ReknitAgent new File source.getLocation
             ReportMojo Path.of each
+            SelfAttach Path.of System.getProperty
             SharedFiles Path.of e.getFile
             # Derived from a location that is already parsed.
             BackupRepository Path.of folder.toString

@@ -93,6 +93,8 @@ public enum StoreCode implements Condition {
             "stored objects belong to no @Checkpointed class",
             "storedClass newClass",
             "if the class was renamed or moved, add @FormerNames with the stored name before it saves anything"),
+    RECOVERY_CLASS_NOT_WOVEN(
+            ERROR, "stored class is not woven, its objects start empty and save nothing", "storedClass fix", ""),
     OUTBOX_DEAD_LETTER(
             ERROR,
             "outbox message moved to the dead letters",
