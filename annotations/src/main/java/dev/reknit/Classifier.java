@@ -35,6 +35,14 @@ public interface Classifier {
         return true;
     }
 
+    /**
+     * Returns whether an exception shows that the attempt never reached the callee for a reason on the caller's side,
+     * such as a deadline that had already passed. Circuit breakers and pools record nothing for it. Causes are tested too.
+     */
+    default boolean isLocal(Throwable failure) {
+        return false;
+    }
+
     /** Returns false if the method or its arguments show that a call is not idempotent. {@link Idempotent} wins. */
     default boolean isIdempotent(Method method, List<@Nullable Object> arguments) {
         return true;

@@ -44,7 +44,17 @@ public @interface Classify {
     /** Whether the lists of the policies, such as {@code retryOn} and {@code abortOn}, also match causes. */
     boolean causes() default false;
 
-    /** The cap on a classifier's delay, such as {@code Retry-After}, in {@link #maxRetryAfterUnit()}; 0 or more. */
+    /**
+     * Declares that the client neither follows redirects, nor reconnects or retries by itself. A failure to connect then
+     * proves that no request was sent, so a call that is not idempotent is repeated after it. Without this, it proves
+     * that only for a client whose settings the runtime can read. Example: {@code connectsOnce = true}.
+     */
+    boolean connectsOnce() default false;
+
+    /**
+     * The longest delay that a classifier may ask for, as by {@code Retry-After}, in {@link #maxRetryAfterUnit()}; 0 or
+     * more. A longer one ends the retries.
+     */
     @InUnit("maxRetryAfterUnit")
     long maxRetryAfter() default 60_000;
 

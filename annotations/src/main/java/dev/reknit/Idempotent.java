@@ -18,8 +18,11 @@ import java.lang.annotation.Target;
  * <p>A call that is not idempotent is never hedged. It is retried or failed over only after a failure that shows that
  * it was not executed, such as a refused connection. The method should therefore make a single remote call.
  *
- * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not, as for an HTTP
- * POST. The annotation goes in the same places as {@link Classify}.
+ * <p>Once such a call has started, the calls around it are not repeated either, unless they are declared idempotent.
+ *
+ * <p>Without this annotation a call is idempotent, unless a {@link Classifier} sees that it is not. Under {@code
+ * HttpFailures} it is idempotent only if its HTTP method is known to be. The annotation goes in the same places as {@link
+ * Classify}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -32,7 +32,7 @@ public record Verdict(boolean failure, Repeat repeat, Duration delay) {
         NEVER,
         /** Only if the method is declared {@link Idempotent}: the request, such as a POST, usually is not. */
         IF_DECLARED_IDEMPOTENT,
-        /** Unless the method is known not to be idempotent. */
+        /** Only if the call is {@linkplain Idempotent idempotent}, by its declaration or by default. */
         IF_IDEMPOTENT,
         /** The call had no effect. */
         ALWAYS

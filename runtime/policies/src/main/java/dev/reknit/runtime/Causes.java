@@ -66,6 +66,14 @@ final class Causes {
 
     /** Returns whether an exception, regardless of its causes, is thrown only before a request is sent. */
     static boolean precedesRequest(Throwable failure) {
+        return failsToConnect(failure)
+                || failure instanceof CircuitBreakerOpenException
+                || failure instanceof BulkheadException
+                || failure instanceof RateLimitException;
+    }
+
+    /** Returns whether an exception, regardless of its causes, is a failure to open a connection. */
+    static boolean failsToConnect(Throwable failure) {
         return failure instanceof ConnectException
                 || failure instanceof UnknownHostException
                 || failure instanceof NoRouteToHostException
@@ -73,10 +81,7 @@ final class Causes {
                 || (failure instanceof SocketTimeoutException
                         && "connect timed out".equalsIgnoreCase(failure.getMessage()))
                 || (failure instanceof IOException
-                        && failure.getClass().getName().endsWith("ConnectTimeoutException"))
-                || failure instanceof CircuitBreakerOpenException
-                || failure instanceof BulkheadException
-                || failure instanceof RateLimitException;
+                        && failure.getClass().getName().endsWith("ConnectTimeoutException"));
     }
 
     /** Returns whether an exception reports an unknown outcome or a lost connection, whatever its causes are. */

@@ -9,9 +9,17 @@ import dev.reknit.RetryAfter;
 import dev.reknit.TimeoutException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
+import dev.reknit.runtime.client.HttpMessages;
+import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.runtime.client.ReachedCode;
+import dev.reknit.runtime.client.ReadsHttp;
+import dev.reknit.runtime.client.RequestMethods;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.repeat.CallMarks;
+import dev.reknit.runtime.repeat.DoubtfulFailures;
+import dev.reknit.runtime.repeat.FirstAttempts.Effect;
 import dev.reknit.runtime.time.Nanos;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -22,8 +30,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,13 +45,8 @@ public final class Classification {
     /** For a method without settings. */
     public static final Classification DEFAULT = new Classification();
 
-    /** Long enough for a failure to reach the enclosing calls. It expires because some programs reuse exceptions. */
-    private static final long IN_DOUBT_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    /** When calls failed that may have been executed and are not idempotent. Enclosing calls must not repeat them. */
-    private static final Map<Throwable, Doubt> IN_DOUBT = Collections.synchronizedMap(new WeakHashMap<>());
-
-    private static volatile boolean anyInDoubt;
+    /** An answer for all policies but breakers, which cannot know whether the callee has failed. */
+    private static final Verdict UNREADABLE = new Verdict(false, Repeat.NEVER, Duration.ZERO);
 
     private final Classifier[] classifiers;
     private final OutcomePredicate failIf;
@@ -56,8 +60,12 @@ public final class Classification {
     /** Null unless it is declared. */
     private final @Nullable Boolean idempotent;
 
-    /** If no classifier of the call recognized the failure, that of an enclosing call may resolve the doubt. */
-    private record Doubt(long sinceNanos, boolean recognized) {}
+    private final boolean readsHttp;
+    private final boolean connectsOnce;
+    private final Effect effect;
+
+    /** The names of the unreadable result types that were reported. */
+    private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
 
     private Classification() {
         classifiers = new Classifier[0];
@@ -66,7 +74,10 @@ public final class Classification {
         causes = false;
         closesDiscarded = true;
         inspectsResults = false;
-        maxDelay = Duration.ZERO;
+        maxDelay = Duration.ofMinutes(1); // the default of maxRetryAfter
+        readsHttp = false;
+        connectsOnce = false;
+        effect = Effect.NONE;
         site = null;
         idempotent = null;
     }
@@ -85,6 +96,16 @@ public final class Classification {
         closesDiscarded = classify.closeDiscarded();
         maxDelay = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
         idempotent = declared == null ? null : declared.value();
+        readsHttp = Arrays.stream(classifiers).anyMatch(ReadsHttp.class::isInstance);
+        connectsOnce = classify.connectsOnce();
+        if (idempotent != null) {
+            effect = idempotent ? Effect.NONE : Effect.MARKS;
+        } else {
+            effect = Arrays.stream(classifiers)
+                            .anyMatch(each -> overrides(each, "isIdempotent", Method.class, List.class))
+                    ? Effect.DEPENDS
+                    : Effect.NONE;
+        }
         Class<?> value = method.valueType();
         inspectsResults = value != Void.class
                 && (failIf.inspects(value)
@@ -124,15 +145,14 @@ public final class Classification {
     }
 
     private static boolean inspects(Classifier classifier, Class<?> value) {
+        return overrides(classifier, "classifyResult", Object.class) && classifier.inspects(value);
+    }
+
+    private static boolean overrides(Classifier classifier, String method, Class<?>... parameters) {
         try {
-            return classifier
-                                    .getClass()
-                                    .getMethod("classifyResult", Object.class)
-                                    .getDeclaringClass()
-                            != Classifier.class
-                    && classifier.inspects(value);
+            return classifier.getClass().getMethod(method, parameters).getDeclaringClass() != Classifier.class;
         } catch (NoSuchMethodException obfuscated) {
-            return classifier.inspects(value);
+            return true;
         }
     }
 
@@ -151,12 +171,63 @@ public final class Classification {
     }
 
     /**
+     * Returns whether an outcome says nothing about the callee's health: a {@linkplain Classifier#isLocal local}
+     * failure, or an HTTP response that no classifier can read.
+     */
+    @SuppressWarnings("ReferenceEquality") // It equals ANSWER.
+    public boolean isNeutral(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
+        if (failure == null) {
+            return readsHttp && verdict(self, result, null) == UNREADABLE;
+        }
+        try {
+            return classifiers.length > 0
+                    && Causes.of(failure).stream()
+                            .anyMatch(each -> Arrays.stream(classifiers).anyMatch(one -> one.isLocal(each)));
+        } catch (RuntimeException broken) {
+            report(broken);
+            return false;
+        }
+    }
+
+    /** Returns whether a result is an answer that every policy counts as a success. */
+    @SuppressWarnings("ReferenceEquality") // It equals ANSWER.
+    boolean isSuccess(@Nullable Object self, @Nullable Object result) {
+        Verdict verdict = verdict(self, result, null);
+        return verdict.isAnswer() && verdict != UNREADABLE;
+    }
+
+    /** Returns the longest delay that a classifier may ask for. */
+    public Duration maxRetryAfter() {
+        return maxDelay;
+    }
+
+    /** Returns whether a classifier asks for a longer delay than {@link #maxRetryAfter}; in a pool, for every member. */
+    public boolean asksForTooLong(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
+        if (failure == null) {
+            return verdict(self, result, null).delay().compareTo(maxDelay) > 0;
+        }
+        for (Throwable each : Causes.of(failure)) {
+            List<Throwable> members = Causes.members(each);
+            if (!members.isEmpty()) {
+                return members.stream().allMatch(one -> asksForTooLong(self, null, one));
+            }
+            Verdict verdict = ofSingle(self, each);
+            if (verdict != null) {
+                return verdict.delay().compareTo(maxDelay) > 0;
+            }
+        }
+        return false;
+    }
+
+    /**
      * Classifies the failure of an attempt.
      *
-     * @param callee the pool member that was called, or the class of the method
+     * @deprecated Use {@link #verdict}.
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public Verdict ofAttempt(@Nullable Object self, Throwable failure, Object callee, @Nullable Object[] arguments) {
-        return ofFailure(self, failure, true, callee, callee instanceof Class ? self : null, arguments);
+        return verdict(self, null, failure);
     }
 
     /** Returns whether a classifier or predicate recognizes a failure. */
@@ -164,8 +235,7 @@ public final class Classification {
         return Causes.of(failure).stream().anyMatch(each -> recognize(self, each, true) != null);
     }
 
-    private Verdict ofFailure(
-            @Nullable Object self, Throwable failure, boolean withSuppressed, @Nullable Object... call) {
+    private Verdict ofFailure(@Nullable Object self, Throwable failure, boolean withSuppressed) {
         Verdict verdict = null;
         Duration hint = Duration.ZERO;
         boolean unsent = false;
@@ -180,19 +250,13 @@ public final class Classification {
         if (verdict.repeat() == Repeat.NEVER) {
             return verdict;
         }
-        if (anyInDoubt && Causes.reachable(failure).stream().anyMatch(each -> isInDoubt(self, each))) {
+        if (isInDoubt(self, failure)) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
-        if (verdict.repeat() == Repeat.ALWAYS || (unsent && isFirstConnection(chain, call))) {
+        if (verdict.repeat() == Repeat.ALWAYS || (unsent && chain.stream().noneMatch(Causes::followsRequest))) {
             return verdict.with(withSuppressed && wasSentEarlier(self, chain) ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
         }
         return verdict;
-    }
-
-    /** A failure to connect proves nothing if the client was reconnecting, or following a redirect. */
-    private boolean isFirstConnection(List<Throwable> chain, @Nullable Object[] call) {
-        boolean mayBeUnsafe = idempotent == null ? classifiers.length > 0 : !idempotent;
-        return chain.stream().noneMatch(Causes::followsRequest) && !(mayBeUnsafe && Redirects.mayPrecede(chain, call));
     }
 
     /** An inner retry attaches its earlier attempts as suppressed. Libraries attach diagnostics, which say nothing. */
@@ -234,18 +298,27 @@ public final class Classification {
                 verdict =
                         thrown ? classifiers[i].classify((Throwable) outcome) : classifiers[i].classifyResult(outcome);
             }
-            if (verdict != null && verdict.delay().compareTo(maxDelay) > 0) {
-                verdict = verdict.after(maxDelay);
-            }
             Boolean fails = failIf.test(self, outcome);
             Boolean retries = retryIf.test(self, outcome);
-            return fails == null && retries == null
-                    ? verdict
-                    : override(verdict != null ? verdict : thrown ? Verdict.TRANSIENT : Verdict.ANSWER, fails, retries);
+            if (fails != null || retries != null) {
+                return override(
+                        verdict != null ? verdict : thrown ? Verdict.TRANSIENT : Verdict.ANSWER, fails, retries);
+            }
+            return verdict == null && !thrown && readsHttp ? ofUnrecognized(outcome.getClass()) : verdict;
         } catch (Throwable broken) {
             report(broken);
             return null;
         }
+    }
+
+    private @Nullable Verdict ofUnrecognized(Class<?> result) {
+        if (!HttpMessages.isUnreadable(result)) {
+            return null;
+        }
+        if (unreadable.add(result.getName())) {
+            Environment.current().publish(RuntimeCode.RESULT_NOT_READABLE.with(site, result.getName()));
+        }
+        return UNREADABLE;
     }
 
     private static Verdict override(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
@@ -256,14 +329,76 @@ public final class Classification {
         return new Verdict(failure, base.repeat() == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : base.repeat(), base.delay());
     }
 
-    /** Returns whether a call may be repeated under a condition. */
+    /** Returns whether the declaration, the annotations and the arguments of a call permit another attempt. */
     public boolean permits(Repeat repeat, Method method, @Nullable Object[] arguments) {
         return switch (repeat) {
             case NEVER -> false;
-            case IF_DECLARED_IDEMPOTENT -> idempotent != null && idempotent;
-            case IF_IDEMPOTENT -> idempotent != null ? idempotent : seemsIdempotent(method, arguments);
+            case IF_DECLARED_IDEMPOTENT -> isDeclaredIdempotent();
+            case IF_IDEMPOTENT ->
+                idempotency(method, arguments, () -> ReachedCode.UNKNOWN, null) == Idempotency.IDEMPOTENT;
             case ALWAYS -> true;
         };
+    }
+
+    boolean isDeclaredIdempotent() {
+        return idempotent != null && idempotent;
+    }
+
+    /** Returns how the calls affect the calls around them. */
+    Effect effect() {
+        return effect;
+    }
+
+    /**
+     * Returns what is known about the idempotency of a call. Only under an HTTP classifier does it need evidence.
+     *
+     * @param outcome the exception or result of an attempt; null if there is none
+     */
+    Idempotency idempotency(
+            Method method, @Nullable Object[] arguments, Supplier<ReachedCode> code, @Nullable Object outcome) {
+        if (idempotent != null ? !idempotent : !seemsIdempotent(method, arguments)) {
+            return Idempotency.NOT_IDEMPOTENT;
+        }
+        if (idempotent != null || !readsHttp) {
+            return Idempotency.IDEMPOTENT;
+        }
+        try {
+            return RequestMethods.ofCall(method, Arrays.asList(arguments))
+                    .or(shownBy(outcome))
+                    .or(code.get().idempotency());
+        } catch (RuntimeException broken) {
+            report(broken);
+            return Idempotency.UNKNOWN;
+        }
+    }
+
+    private static Idempotency shownBy(@Nullable Object outcome) {
+        if (!(outcome instanceof Throwable failure)) {
+            return HttpMessages.idempotency(outcome);
+        }
+        Idempotency shown = Idempotency.NO_REQUEST;
+        for (Throwable each : Causes.of(failure)) {
+            shown = shown.and(HttpMessages.idempotency(
+                    each instanceof ResultRejectedException rejected ? rejected.result() : each));
+            for (Throwable member : Causes.members(each)) {
+                shown = shown.and(shownBy(member));
+            }
+        }
+        return shown;
+    }
+
+    /** Returns the cause chains of the failed connections in a failure for which no classifier or declaration vouches. */
+    List<List<Throwable>> unconfirmedConnections(@Nullable Object self, Throwable failure) {
+        List<List<Throwable>> found = new ArrayList<>();
+        List<Throwable> chain = Causes.of(failure);
+        if (!connectsOnce && !showsNotExecuted(self, failure)) {
+            if (chain.stream().anyMatch(Causes::failsToConnect)) {
+                found.add(chain);
+            }
+            Causes.members(chain.get(chain.size() - 1))
+                    .forEach(each -> found.addAll(unconfirmedConnections(self, each)));
+        }
+        return found;
     }
 
     private boolean seemsIdempotent(Method method, @Nullable Object[] arguments) {
@@ -280,23 +415,20 @@ public final class Classification {
         }
     }
 
-    /** Keeps enclosing calls from repeating a call that may have been executed, unless they are declared idempotent. */
+    /**
+     * Keeps enclosing calls from retrying a failure.
+     *
+     * @deprecated A {@link Run} does this when it ends.
+     */
+    @Deprecated
     public void markInDoubt(@Nullable Object self, Throwable failure) {
-        // One without a stack trace may be a singleton, as in Netty, that unrelated calls throw too.
-        if (failure.getStackTrace().length > 0) {
-            IN_DOUBT.merge(
-                    failure,
-                    new Doubt(System.nanoTime(), recognizes(self, failure)),
-                    (inner, outer) -> new Doubt(outer.sinceNanos, inner.recognized || outer.recognized));
-            anyInDoubt = true;
-        }
+        DoubtfulFailures.add(failure, recognizes(self, failure), CallMarks.begin(String.valueOf(site)));
     }
 
     private boolean isInDoubt(@Nullable Object self, Throwable failure) {
-        Doubt doubt = IN_DOUBT.get(failure);
-        return doubt != null
-                && System.nanoTime() - doubt.sinceNanos < IN_DOUBT_NANOS
-                && (doubt.recognized || !showsNotExecuted(self, failure));
+        return !DoubtfulFailures.isEmpty()
+                && Causes.reachable(failure).stream()
+                        .anyMatch(each -> DoubtfulFailures.isInDoubt(each, one -> showsNotExecuted(self, one)));
     }
 
     private boolean showsNotExecuted(@Nullable Object self, Throwable failure) {
@@ -344,7 +476,7 @@ public final class Classification {
         return closesDiscarded;
     }
 
-    /** Returns the {@linkplain Classifier#resource resource} of a result; null for none. */
+    /** Returns the {@linkplain Classifier#resource resource} of a result, or the connection of an HTTP response; null for none. */
     @Nullable
     AutoCloseable resource(Object result) {
         AutoCloseable found = null;
@@ -352,6 +484,7 @@ public final class Classification {
             for (int i = 0; found == null && i < classifiers.length; i++) {
                 found = classifiers[i].resource(result);
             }
+            found = found != null || readsHttp ? found : HttpMessages.connection(result);
         } catch (RuntimeException broken) {
             report(broken);
         }

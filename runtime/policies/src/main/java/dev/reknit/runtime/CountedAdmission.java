@@ -17,7 +17,7 @@ record CountedAdmission(
         SuccessCount successes,
         @Nullable Sampling sampling) implements Admission {
     /** Stands for {@link #QUIET}, of which woven code does not tell when the call leaves. */
-    private static final long COUNTED = Long.MIN_VALUE + 2;
+    static final long COUNTED = Long.MIN_VALUE + 2;
 
     /** The ticket that the policy itself gave. */
     static long own(long ticket) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,6 +62,14 @@ final class FastPaths {
     static synchronized void count(boolean on) {
         counting = on;
         GATES.forEach(Gate::forget);
+    }
+
+    /** Makes calls that may be repeated keep a mark from now on. */
+    static synchronized void useMarks() {
+        if (!AttemptMark.isUsed()) {
+            AttemptMark.use();
+            GATES.forEach(Gate::forget);
+        }
     }
 
     /** Drops the gates of a class loader, so that a change of the configuration does not recreate their state. */

@@ -10,6 +10,7 @@ import dev.reknit.runtime.config.Policies;
 import dev.reknit.runtime.event.Site;
 import java.lang.StackWalker.Option;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that succeeds at once allocates nothing but its lambda. Immutable and thread-safe.
  */
 public final class Guard {
+    static final Method MAKE = Attempt.class.getMethods()[0];
+
     private final Gate calls;
     private final Gate stages;
     private final Site site;
@@ -119,6 +122,25 @@ public final class Guard {
         return of(new Site(caller(), name), List.of(outermostFirst), true);
     }
 
+    /**
+     * Applies the policies of an annotated interface to an implementation that is not woven, such as a client that Feign
+     * or Retrofit has generated.
+     *
+     * <pre>{@code
+     * Stock stock = Guard.client(Stock.class, Feign.builder().target(Stock.class, url));
+     * }</pre>
+     *
+     * <p>All clients of one interface share the state of its policies. Default methods run on the returned proxy, so
+     * their calls are guarded.
+     *
+     * @return a thread-safe proxy that passes each attempt to the client
+     * @throws IllegalArgumentException if the type is not an interface, has no policy, or is in a package that is not
+     *     open to the runtime
+     */
+    public static <T> T client(Class<T> type, T client) {
+        return GuardedClient.of(type, client);
+    }
+
     private static Class<?> caller() {
         return StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
@@ -197,11 +219,21 @@ public final class Guard {
      */
     @SuppressWarnings("NullAway") // the checker does not know type arguments that may be null
     public <X extends Exception> void run(Action<X> action) throws X {
-        Body<@Nullable Object, X> body = () -> {
+        call(null, new OfAction<>(action));
+    }
+
+    private record OfAction<X extends Exception>(Action<X> action) implements Body<@Nullable Object, X> {
+        @Override
+        @SuppressWarnings("NullAway") // the checker does not know type arguments that may be null
+        public @Nullable Object make() throws X {
             action.make();
             return null;
-        };
-        call(null, body);
+        }
+    }
+
+    /** Returns the lambda that the application wrote for a body. */
+    static Object written(Object body) {
+        return body instanceof OfAction<?> wrapper ? wrapper.action : body;
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.reknit.runtime;
 
-/** The only policy of a method that just declares its idempotency. Its failures need a {@link Run} to be marked. */
+/** The only policy of a method that just declares its idempotency. It has a plan so that it marks the enclosing calls. */
 final class IdempotencyCheck implements Policy {
     @Override
     public String name() {

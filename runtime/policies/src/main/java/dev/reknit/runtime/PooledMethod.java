@@ -2,8 +2,11 @@ package dev.reknit.runtime;
 
 import dev.reknit.Classify;
 import dev.reknit.Idempotent;
+import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.repeat.AttemptMark;
+import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -30,6 +33,7 @@ public final class PooledMethod implements Guarded {
     private final Method method;
     private final @Nullable DeferredResult<?> deferred;
     private final Way way;
+    private final FirstAttempts firstAttempts;
 
     private final ClassValue<Boolean> nonIdempotent = new ClassValue<>() {
         @Override
@@ -63,6 +67,31 @@ public final class PooledMethod implements Guarded {
         Classification classification = Classification.of(
                 this, field.qualifier(Classify.class, method), field.qualifier(Idempotent.class, method));
         this.way = Way.ofPool(this, environment, new Plan(List.of(new OfCall()), classification, List::of));
+        this.firstAttempts = new FirstAttempts(Repeats.nameOf(this), classification.effect());
+        if (classification.effect() != FirstAttempts.Effect.NONE) {
+            FastPaths.useMarks();
+        }
+    }
+
+    /** Returns the marks of first attempts that are made without a run. */
+    public FirstAttempts firstAttempts() {
+        return firstAttempts;
+    }
+
+    /** Invokes a member for a run of this method, as a new attempt. */
+    public static @Nullable Object attempt(Run run, Object member, Attempt invocation) throws Throwable {
+        try (AttemptMark.Binding marked = run.repeats().beginAttempt(member)) {
+            return invocation.make();
+        }
+    }
+
+    /**
+     * Returns whether a run of this method may be sent to another member.
+     *
+     * @param failure of the member's attempt; null if that is still running
+     */
+    public static boolean permits(Run run, Repeat condition, Object member, @Nullable Throwable failure) {
+        return run.repeats().permits(condition, member, failure);
     }
 
     /** Returns whether a call of a method lasts beyond its return. */

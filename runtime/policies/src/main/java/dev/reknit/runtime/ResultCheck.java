@@ -36,6 +36,6 @@ record ResultCheck(Classification classification, boolean asynchronous) implemen
     @Override
     public boolean leave(long ticket, @Nullable Object self, @Nullable Object key, @Nullable Object result) {
         Object value = asynchronous && result instanceof CompletableFuture<?> done ? done.join() : result;
-        return classification.verdict(self, value, null).isAnswer();
+        return classification.isSuccess(self, value);
     }
 }

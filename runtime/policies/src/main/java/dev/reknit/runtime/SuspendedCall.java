@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.runtime.repeat.AttemptMark;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ public final class SuspendedCall {
     private final @Nullable SuspendedCall enclosing;
     private final Environment environment = Environment.current();
     private final Deadline deadline = Deadline.current();
+    private final AttemptMark mark = AttemptMark.current();
 
     /** Outermost first, beginning with those of the enclosing attempts. */
     private final List<Resource> resources;
@@ -104,7 +106,7 @@ public final class SuspendedCall {
         return invoker.invoke(self, own);
     }
 
-    /** Binds environment, deadline and resources to the current thread. */
+    /** Binds environment, deadline, mark and resources to the current thread. */
     public Environment.Binding enter() {
         Deque<Environment.Binding> bindings = new ArrayDeque<>(4);
         SuspendedCall before = CURRENT.get();
@@ -115,6 +117,7 @@ public final class SuspendedCall {
         }
         bindings.push(hideDeadline());
         bindings.push(deadline.bind());
+        bindings.push(mark.bind()::close);
         resources.forEach(each -> bindings.push(each.enter()));
         return () -> close(bindings);
     }

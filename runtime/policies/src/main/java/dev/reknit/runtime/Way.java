@@ -5,6 +5,9 @@ import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.InvocationMeters;
 import dev.reknit.runtime.metrics.MeterSet;
 import dev.reknit.runtime.metrics.SuccessCount;
+import dev.reknit.runtime.repeat.AttemptMark;
+import dev.reknit.runtime.repeat.FirstAttempts;
+import dev.reknit.runtime.repeat.FirstAttempts.Effect;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +80,12 @@ public final class Way {
     /** Of the same plan, where every attempt is followed. As above. */
     private volatile @Nullable Way ofFollowed;
 
+    /** Null unless first attempts need a mark. */
+    private final @Nullable FirstAttempts firstAttempts;
+
+    /** Of the same plan, where they have one. As above. */
+    private volatile @Nullable Way marked;
+
     private Way(Class<?> type) {
         this(type, null, Environment.system(), Plan.EMPTY, 0);
     }
@@ -88,17 +97,17 @@ public final class Way {
      * @param slots how many slots the woven code has
      */
     Way(@Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan, int slots) {
-        this(type, method, environment, plan, slots, invocations(type, method, environment, plan), null, false);
+        this(type, method, environment, plan, slots, invocations(type, method, environment, plan), null, false, null);
     }
 
     /** Returns the way of a pool's method. The pool has meters of its own. */
     static Way ofPool(PooledMethod method, Environment environment, Plan plan) {
-        return new Way(null, method, environment, plan, 1, null, null, false);
+        return new Way(null, method, environment, plan, 1, null, null, false, null);
     }
 
     /** Returns a way without policies that sends every call on the detour. */
     static Way ofBypass(Guarded method) {
-        return new Way(null, method, Environment.system(), Plan.EMPTY, 0, null, null, true);
+        return new Way(null, method, Environment.system(), Plan.EMPTY, 0, null, null, true, null);
     }
 
     private static @Nullable InvocationMeters invocations(
@@ -121,7 +130,9 @@ public final class Way {
             int slots,
             @Nullable InvocationMeters invocations,
             @Nullable SuccessCount successes,
-            boolean followed) {
+            boolean followed,
+            @Nullable FirstAttempts firstAttempts) {
+        this.firstAttempts = firstAttempts;
         this.type = type;
         this.method = method;
         this.environment = environment;
@@ -141,8 +152,8 @@ public final class Way {
                 || deferred != null
                 || passed.size() > slots
                 || (method != null && method.readsOnce() && plan.callsAgain());
-        quiet = !detours && passed.isEmpty() && successes == null;
-        slot0 = detours ? Admission.DETOUR : counted(slot(0, passed));
+        quiet = !detours && passed.isEmpty() && successes == null && firstAttempts == null;
+        slot0 = detours ? Admission.DETOUR : marked(counted(slot(0, passed)));
         slot1 = slot(1, passed);
         slot2 = slot(2, passed);
         slot3 = slot(3, passed);
@@ -154,6 +165,10 @@ public final class Way {
 
     private Admission slot(int number, List<Admission> passed) {
         return detours || number >= passed.size() ? Admission.NONE : passed.get(number);
+    }
+
+    private Admission marked(Admission outermost) {
+        return firstAttempts == null ? outermost : new MarkedAdmission(outermost, firstAttempts);
     }
 
     private Admission counted(Admission outermost) {
@@ -170,13 +185,41 @@ public final class Way {
         if (method == null || invocations == null) {
             return this;
         }
+        if (lacksMarks()) {
+            return marked(method).asWanted();
+        }
         if (environment.isFollowed()) {
             Way known = ofFollowed;
-            ofFollowed =
-                    known != null ? known : new Way(type, method, environment, plan, slots, invocations, null, true);
+            ofFollowed = known != null
+                    ? known
+                    : new Way(type, method, environment, plan, slots, invocations, null, true, firstAttempts);
             return ofFollowed;
         }
         return environment.metrics().countsSuccesses() ? counted(method, invocations) : this;
+    }
+
+    private boolean lacksMarks() {
+        return firstAttempts == null
+                && (plan.classification().effect() != Effect.NONE || (plan.encloses() && AttemptMark.isUsed()))
+                && method != null
+                && !method.isIntercepted();
+    }
+
+    private Way marked(Guarded method) {
+        Way known = marked;
+        if (known == null) {
+            FastPaths.useMarks();
+            FirstAttempts attempts = new FirstAttempts(
+                    Repeats.nameOf(method), plan.classification().effect());
+            known = new Way(type, method, environment, plan, slots, invocations, null, false, attempts);
+            marked = known;
+        }
+        return known;
+    }
+
+    @Nullable
+    FirstAttempts firstAttempts() {
+        return firstAttempts;
     }
 
     private Way counted(Guarded method, InvocationMeters invocations) {
@@ -185,7 +228,7 @@ public final class Way {
             List<Counter> counters = plan.successes(0);
             counters.add(invocations.returned());
             SuccessCount all = meters(type, method, environment).successes(counters);
-            known = new Way(type, method, environment, plan, slots, invocations, all, false);
+            known = new Way(type, method, environment, plan, slots, invocations, all, false, firstAttempts);
             counted = known;
         }
         return known;
@@ -194,7 +237,8 @@ public final class Way {
     /** Whether it is what {@link #asWanted} gives. */
     boolean isAsWanted() {
         return plan.isEmpty()
-                || (followed == environment.isFollowed()
+                || (!lacksMarks()
+                        && followed == environment.isFollowed()
                         && (followed || counts() == environment.metrics().countsSuccesses()));
     }
 
@@ -210,6 +254,9 @@ public final class Way {
     public void succeeded() {
         if (successes != null) {
             successes.increment();
+        }
+        if (firstAttempts != null) {
+            firstAttempts.leave();
         }
     }
 

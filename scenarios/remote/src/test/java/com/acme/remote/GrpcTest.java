@@ -11,9 +11,12 @@ import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.runtime.classify.GrpcFailures;
+import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -33,15 +36,21 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ReknitTest
+@Tag("integration")
 class GrpcTest {
     private static final MethodDescriptor.Marshaller<String> EMPTY = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -63,6 +72,7 @@ class GrpcTest {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private volatile Status status = Status.OK;
     private volatile String pushback = "0";
+    private CallOptions options = CallOptions.DEFAULT;
     private Server server;
 
     @Classify(GrpcFailures.class)
@@ -119,7 +129,7 @@ class GrpcTest {
                 .usePlaintext()
                 .build();
         channels.add(channel);
-        return () -> ClientCalls.blockingUnaryCall(channel, GET, CallOptions.DEFAULT, "");
+        return () -> ClientCalls.blockingUnaryCall(channel, GET, options, "");
     }
 
     @ParameterizedTest
@@ -142,6 +152,54 @@ class GrpcTest {
         catchThrowable(client::get);
         assertThatThrownBy(client::get)
                 .isInstanceOf(opens ? CircuitBreakerOpenException.class : StatusRuntimeException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"soon", "1.5", "2147483648", ""})
+    void malformedPushback_forbidsTheRetry(String value) {
+        status = Status.UNAVAILABLE;
+        pushback = value;
+        assertThatThrownBy(new Client(List.of(stub(server.getPort())))::get).isInstanceOf(StatusRuntimeException.class);
+        assertThat(requests).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"context deadline", "call deadline", "cancelled"})
+    void callThatWasNotSent_isNotRetriedNorCounted(String reason, RecordedEvents events) throws Exception {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        Deadline past = Deadline.after(-1, TimeUnit.SECONDS);
+        try (Context.CancellableContext context = reason.startsWith("context")
+                ? Context.current().withDeadline(past, timer)
+                : Context.current().withCancellation()) {
+            if (reason.equals("cancelled")) {
+                context.cancel(null);
+            }
+            options = reason.startsWith("call") ? CallOptions.DEFAULT.withDeadline(past) : options;
+            Client client = new Client(List.of(stub(server.getPort()), stub(server.getPort())));
+            for (int i = 0; i < 10; i++) {
+                Throwable failure = catchThrowable(() -> context.call(client::get));
+                assertThat(failure).isInstanceOf(StatusRuntimeException.class);
+                assertThat(new GrpcFailures().isLocal(failure))
+                        .as("%s", failure)
+                        .isTrue();
+                assertThatThrownBy(() -> context.call(client.orders::get)).isInstanceOf(StatusRuntimeException.class);
+            }
+            assertThat(events.codes()).isEmpty();
+            assertThat(requests).hasValue(0);
+            options = CallOptions.DEFAULT;
+            assertThat(client.get()).isEqualTo("ok");
+        } finally {
+            timer.shutdownNow();
+        }
+    }
+
+    @Test
+    void deadlineOfTheServersOwnCall_isNotLocal() {
+        status = Status.DEADLINE_EXCEEDED.withDescription("ClientCall started after Context deadline was exceeded");
+        Client client = new Client(List.of(stub(server.getPort())));
+        assertThatThrownBy(client::get).isInstanceOf(StatusRuntimeException.class);
+        assertThat(requests).hasValue(2);
+        assertThatThrownBy(client::get).isInstanceOf(CircuitBreakerOpenException.class);
     }
 
     @Test

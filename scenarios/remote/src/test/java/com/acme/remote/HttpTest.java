@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @ReknitTest
+@Tag("integration")
 class HttpTest {
     private final Backend backend = new Backend();
     private final Client client = new Client();
@@ -112,8 +114,15 @@ class HttpTest {
         @Retry(jitter = 0, retryOn = ConnectException.class)
         @Classify(causes = true)
         String byCause(URI uri) {
-            return RestClient.create().get().uri(uri).retrieve().body(String.class);
+            return rest().get().uri(uri).retrieve().body(String.class);
         }
+    }
+
+    /** By default Spring takes Apache's client from the class path, which retries by itself. */
+    static RestClient rest() {
+        return RestClient.builder()
+                .requestFactory(new JdkClientHttpRequestFactory(Backend.CLIENT))
+                .build();
     }
 
     @AfterEach
@@ -133,11 +142,12 @@ class HttpTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"86400", "Tue, 31 Dec 2999 23:59:59 GMT"})
-    void longRetryAfter_isCapped(String value, VirtualTime time) throws Exception {
+    void longRetryAfter_endsTheRetries(String value, VirtualTime time) throws Exception {
         backend.answer(429, 200);
         backend.retryAfter = value;
-        assertThat(client.send(backend.request("GET")).statusCode()).isEqualTo(200);
-        assertThat(time.now()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(client.send(backend.request("GET")).statusCode()).isEqualTo(429);
+        assertThat(backend.requests).hasValue(1);
+        assertThat(time.now()).isZero();
     }
 
     @ParameterizedTest
@@ -145,6 +155,9 @@ class HttpTest {
         "GET,404,1",
         "GET,408,2",
         "GET,500,2",
+        "GET,413,1",
+        "DELETE,599,2",
+        "LOCK,503,1",
         "GET,501,1",
         "PUT,503,2",
         "POST,503,1",
@@ -184,6 +197,13 @@ class HttpTest {
     }
 
     @Test
+    void contentTooLarge_isRetriedIfItIsTemporary() throws Exception {
+        backend.answer(413, 200);
+        backend.retryAfter = "1";
+        assertThat(client.send(backend.request("POST")).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void truncatedBody_isNoAnswer() {
         backend.answer(Backend.TRUNCATE, 200);
         assertThat(client.reactive(webClient(HttpMethod.GET)).block()).isEqualTo("ok");
@@ -216,8 +236,8 @@ class HttpTest {
                 () -> Backend.CLIENT.send(backend.request("POST"), BodyHandlers.ofString());
         backend.answer(503, 503, 503, 200);
         assertThat(client.call(post).statusCode()).isEqualTo(503);
-        assertThatThrownBy(() -> client.exchange(() ->
-                        RestClient.create().post().uri(backend.uri).retrieve().body(String.class)))
+        assertThatThrownBy(() -> client.exchange(
+                        () -> rest().post().uri(backend.uri).retrieve().body(String.class)))
                 .hasMessageContaining("503");
         assertThat(client.search(post).statusCode()).isEqualTo(200);
         assertThat(backend.requests).hasValue(4);
@@ -240,7 +260,7 @@ class HttpTest {
     void restClient_honorsRetryAfterInExceptionsAndEntities(VirtualTime time) throws Exception {
         backend.answer(429, 200, 503, 200);
         backend.retryAfter = "3";
-        RestClient rest = RestClient.create(backend.uri);
+        RestClient rest = rest().mutate().baseUrl(backend.uri).build();
         assertThat(client.call(() -> rest.get().retrieve().body(String.class))).isEqualTo("ok");
         ResponseEntity<String> entity = client.call(() -> rest.get()
                 .retrieve()
@@ -292,6 +312,15 @@ class HttpTest {
         @Retry(jitter = 0)
         int status(String method) throws Exception {
             return pool.send(method).statusCode();
+        }
+    }
+
+    @Test
+    void pool_failsOverAfterALongRetryAfter() throws Exception {
+        try (Backend second = new Backend()) {
+            backend.answer(503);
+            backend.retryAfter = "3600";
+            assertThat(new Balanced(backend, second).status("GET")).isEqualTo(200);
         }
     }
 

@@ -28,11 +28,13 @@ import javax.sql.DataSource;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ReknitTest
+@Tag("integration")
 class JdbcTest {
     private final List<HikariDataSource> sources = new ArrayList<>();
     private Server server;

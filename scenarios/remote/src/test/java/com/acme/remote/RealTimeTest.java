@@ -27,9 +27,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Behavior that differs under a test's virtual time: background threads, and the paths that allocate nothing. */
+@Tag("integration")
 class RealTimeTest {
     interface Api {
         String get();

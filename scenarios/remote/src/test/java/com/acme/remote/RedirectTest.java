@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
@@ -33,6 +34,7 @@ import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 
 /** The server executes a POST, and redirects to a port that refuses connections. */
 @ReknitTest
+@Tag("integration")
 class RedirectTest {
     private final Backend backend = new Backend();
     private Socket refusing;

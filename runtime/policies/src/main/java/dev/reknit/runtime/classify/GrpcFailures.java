@@ -3,8 +3,11 @@ package dev.reknit.runtime.classify;
 import dev.reknit.Classifier;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
+import dev.reknit.runtime.client.Getter;
 import java.time.Duration;
-import java.util.regex.Matcher;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +17,22 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code UNAVAILABLE}, {@code DEADLINE_EXCEEDED} and {@code RESOURCE_EXHAUSTED} are {@linkplain Verdict#TRANSIENT
  * transient}. {@code INTERNAL}, {@code UNKNOWN}, {@code DATA_LOSS} and {@code UNIMPLEMENTED} are {@linkplain
  * Verdict#PERMANENT permanent}. {@code ABORTED} is retried without counting as a failure. Any other code is an answer.
- * The trailer {@code grpc-retry-pushback-ms} gives the delay, or forbids the retry if it is negative.
+ *
+ * <p>As in gRPC's own retries (gRFC A6), the trailer {@code grpc-retry-pushback-ms} gives the delay, and forbids the
+ * retry if it is negative or malformed; and an expired deadline of the caller ends the retries. A call that was not sent
+ * because its deadline had passed, or its context was cancelled, is {@linkplain #isLocal local}.
  */
 public final class GrpcFailures implements Classifier {
     private static final String[] EXCEPTIONS = {"io.grpc.StatusRuntimeException", "io.grpc.StatusException"};
     private static final Getter STATUS = Getter.of("getStatus", EXCEPTIONS);
     private static final Getter TRAILERS = Getter.of("getTrailers", EXCEPTIONS);
+    private static final Getter KEYS = Getter.of("keys", "io.grpc.Metadata");
     private static final Getter CODE = Getter.of("getCode", "io.grpc.Status");
-    private static final Pattern PUSHBACK = Pattern.compile("[(,]grpc-retry-pushback-ms=(-?\\d{1,18})[,)]");
+    private static final Getter DESCRIPTION = Getter.of("getDescription", "io.grpc.Status");
+    private static final Getter DEADLINE = Getter.of("getDeadline", "io.grpc.Context");
+    private static final Getter EXPIRED = Getter.of("isExpired", "io.grpc.Deadline");
+    private static final Pattern PUSHBACK = Pattern.compile("[(,]grpc-retry-pushback-ms=([^,)]*)");
+    private static final Pattern CANCELLED = Pattern.compile("(io\\.grpc\\.)?Context (was )?cancelled.*");
 
     /** Creates the classifier. */
     public GrpcFailures() {}
@@ -37,11 +48,50 @@ public final class GrpcFailures implements Classifier {
             case "ABORTED" -> Verdict.CONFLICT.with(Repeat.IF_IDEMPOTENT);
             default -> Verdict.ANSWER;
         };
-        Matcher pushback = PUSHBACK.matcher(String.valueOf(TRAILERS.read(failure)));
-        if (!pushback.find()) {
+        if (verdict.repeat() == Repeat.NEVER) {
             return verdict;
         }
-        long millis = Long.parseLong(pushback.group(1));
+        int millis = isLocal(failure) || hasContextExpired(code.getDeclaringClass()) ? -1 : pushbackMillis(failure);
         return millis < 0 ? verdict.with(Repeat.NEVER) : verdict.after(Duration.ofMillis(millis));
+    }
+
+    /** Returns 0 if there is no pushback, and -1 if it is not a 32-bit integer. The last value counts. */
+    private static int pushbackMillis(Throwable failure) {
+        MatchResult last = PUSHBACK.matcher(String.valueOf(TRAILERS.read(failure)))
+                .results()
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+        try {
+            return last == null ? 0 : Integer.parseInt(last.group(1));
+        } catch (NumberFormatException malformed) {
+            return -1;
+        }
+    }
+
+    private static boolean hasContextExpired(Class<?> ofGrpc) {
+        try {
+            Object context = Class.forName("io.grpc.Context", true, ofGrpc.getClassLoader())
+                    .getMethod("current")
+                    .invoke(null);
+            return Boolean.TRUE.equals(EXPIRED.read(DEADLINE.read(context)));
+        } catch (ReflectiveOperationException unsupported) {
+            throw new IllegalStateException("io.grpc.Context cannot be read; upgrade gRPC", unsupported);
+        }
+    }
+
+    @Override
+    public boolean isLocal(Throwable failure) {
+        Object status = STATUS.read(failure);
+        // A server may pass on the same status from a call of its own, but then there are trailers.
+        if (!(DESCRIPTION.read(status) instanceof String description)
+                || (KEYS.read(TRAILERS.read(failure)) instanceof Set<?> keys && !keys.isEmpty())) {
+            return false;
+        }
+        return switch (String.valueOf(CODE.read(status))) {
+            case "DEADLINE_EXCEEDED" ->
+                description.startsWith("ClientCall started after") || failure.getCause() instanceof TimeoutException;
+            case "CANCELLED" -> CANCELLED.matcher(description).matches();
+            default -> false;
+        };
     }
 }

@@ -4,70 +4,37 @@ import dev.reknit.Classifier;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.client.Getter;
+import dev.reknit.runtime.client.HttpMessages;
+import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.runtime.client.ReadsHttp;
+import dev.reknit.runtime.client.RequestMethods;
+import java.io.Closeable;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Classifies the responses and exceptions of the JDK's {@code HttpClient}, and of Spring's {@code RestClient}, {@code
- * RestTemplate}, {@code WebClient} and HTTP interfaces.
+ * Classifies the responses and exceptions of the JDK's {@code HttpClient}; Spring's {@code RestClient}, {@code
+ * RestTemplate}, {@code WebClient} and HTTP interfaces; OkHttp, Retrofit, Feign, Apache HttpClient 5 and the AWS SDK 2.
  *
- * <p>408 and 429 are {@linkplain Verdict#NOT_EXECUTED not executed}, 501 and 505 {@linkplain Verdict#PERMANENT
- * permanent}, and other 5xx {@linkplain Verdict#TRANSIENT transient}. Any other status is an answer. {@code Retry-After}
- * gives the delay.
+ * <p>408 and 429 are {@linkplain Verdict#NOT_EXECUTED not executed}, as is 413 with {@code Retry-After}. 501 and 505 are
+ * {@linkplain Verdict#PERMANENT permanent}, and other 5xx {@linkplain Verdict#TRANSIENT transient}. Any other status is
+ * an answer. {@code Retry-After} gives the delay.
  *
- * <p>POST and PATCH are not idempotent where the response, the exception, an argument or an exchange annotation shows
- * the method. Timeouts and the status exceptions of {@code RestClient} do not show it, so also declare such a method
- * with {@code @Idempotent(false)}.
+ * <p>A call that may have been executed is repeated only if it is declared {@link dev.reknit.Idempotent}, or its HTTP
+ * method is known to be GET, HEAD, OPTIONS, TRACE, PUT or DELETE. The method is taken from the outcome, the arguments,
+ * the annotations of a client interface, and the calls in the guarded code.
  */
-public final class HttpFailures implements Classifier {
-    private static final String JDK = "java.net.http.";
-    private static final String SPRING = "org.springframework.http.";
-    private static final String REST = "org.springframework.web.client.";
-    private static final String REACTIVE = "org.springframework.web.reactive.function.client.";
-    private static final String EXCHANGE = "org.springframework.web.service.annotation.HttpExchange";
+public final class HttpFailures implements Classifier, ReadsHttp {
+    private static final String AWS = "software.amazon.awssdk.core.exception.";
+    private static final Getter THROTTLED = Getter.of("isThrottlingException", AWS + "SdkServiceException");
 
-    private static final Getter JDK_STATUS = Getter.of("statusCode", JDK + "HttpResponse");
-    private static final Getter JDK_HEADERS = Getter.of("headers", JDK + "HttpResponse");
-    private static final Getter JDK_HEADER = Getter.byKey("firstValue", JDK + "HttpHeaders");
-    private static final Getter JDK_REQUEST = Getter.of("request", JDK + "HttpResponse");
-    private static final Getter JDK_PREVIOUS = Getter.of("previousResponse", JDK + "HttpResponse");
-    private static final Getter JDK_METHOD = Getter.of("method", JDK + "HttpRequest");
-    private static final Getter JDK_BODY = Getter.of("body", JDK + "HttpResponse");
+    /** How the AWS SDK attaches the failures of its own earlier attempts. */
+    private static final String AWS_ATTEMPT = "Request attempt ";
 
-    private static final Getter STATUS = Getter.of(
-            "getStatusCode",
-            SPRING + "ResponseEntity",
-            SPRING + "client.ClientHttpResponse",
-            REST + "RestClientResponseException",
-            REACTIVE + "WebClientResponseException");
-    private static final Getter STATUS_VALUE = Getter.of("value", SPRING + "HttpStatusCode", SPRING + "HttpStatus");
-    private static final Getter HEADERS = Getter.of(
-            "getHeaders", SPRING + "HttpEntity", SPRING + "HttpMessage", REACTIVE + "WebClientResponseException");
-    private static final Getter REST_HEADERS = Getter.of("getResponseHeaders", REST + "RestClientResponseException");
-    private static final Getter HEADER = Getter.byKey("getFirst", SPRING + "HttpHeaders");
-    private static final Getter REQUEST = Getter.of("getRequest", REACTIVE + "WebClientResponseException");
-    private static final Getter METHOD = Getter.of(
-            "getMethod", SPRING + "HttpRequest", SPRING + "RequestEntity", REACTIVE + "WebClientRequestException");
-    private static final Getter METHOD_NAME = Getter.of("name", SPRING + "HttpMethod");
-    private static final Getter EXCHANGE_METHOD = Getter.of("method", EXCHANGE);
-    private static final Getter REST_MESSAGE = Getter.of("getMessage", REST + "RestClientException");
-
-    private static final Getter FILTER_STATUS = Getter.of("statusCode", REACTIVE + "ClientResponse");
-    private static final Getter FILTER_HEADERS = Getter.of("headers", REACTIVE + "ClientResponse");
-    private static final Getter AS_HEADERS = Getter.of("asHttpHeaders", REACTIVE + "ClientResponse$Headers");
-    private static final Getter FILTER_REQUEST = Getter.of("request", REACTIVE + "ClientResponse");
-    private static final Getter FILTER_METHOD = Getter.of("method", REACTIVE + "ClientRequest");
-    private static final Getter RELEASE_BODY = Getter.of("releaseBody", REACTIVE + "ClientResponse");
-    private static final Getter TO_FUTURE = Getter.of("toFuture", "reactor.core.publisher.Mono");
-
-    /** Spring's blocking clients name the method only in their messages. */
-    private static final Pattern UNSAFE_IN_MESSAGE = Pattern.compile("[^\"]* on (POST|PATCH) request for ");
+    private static final int CONTENT_TOO_LARGE = 413;
 
     /** Creates the classifier. */
     public HttpFailures() {}
@@ -78,8 +45,13 @@ public final class HttpFailures implements Classifier {
      * @param retryAfter the value of the {@code Retry-After} header; null for none
      */
     public static Verdict ofStatus(int status, @Nullable String retryAfter) {
-        Verdict verdict = ofStatus(status);
-        return verdict.isAnswer() || retryAfter == null ? verdict : verdict.after(delay(retryAfter.strip(), ""));
+        return ofStatus(status, retryAfter == null ? "" : retryAfter.strip(), "");
+    }
+
+    private static Verdict ofStatus(int status, String retryAfter, String date) {
+        Verdict verdict =
+                status == CONTENT_TOO_LARGE && !retryAfter.isEmpty() ? Verdict.NOT_EXECUTED : ofStatus(status);
+        return verdict.repeat() == Repeat.NEVER ? verdict : verdict.after(delay(retryAfter, date));
     }
 
     private static Verdict ofStatus(int status) {
@@ -92,110 +64,79 @@ public final class HttpFailures implements Classifier {
 
     @Override
     public @Nullable Verdict classify(Throwable failure) {
-        Verdict verdict = classifyResult(failure);
-        if (verdict != null && status(failure) < 400 && failure.getCause() != null) {
-            verdict = null; // WebClient reports a broken body with the successful status that preceded it.
+        int status = HttpMessages.status(failure);
+        // WebClient and Feign report a broken body with the successful status that preceded it.
+        if (status >= 400 || (status > 0 && failure.getCause() == null)) {
+            // Many services of AWS throttle with 400.
+            boolean throttled = status < 500 && Boolean.TRUE.equals(THROTTLED.read(failure));
+            return ofResponse(failure, throttled ? 429 : status);
         }
-        return verdict == null && (showsUnsafeMethod(failure) || isUnreadableBody(failure))
+        return HttpMessages.idempotency(failure) == Idempotency.NOT_IDEMPOTENT
+                        || HttpMessages.isUnconvertibleBody(failure)
                 ? Verdict.TRANSIENT.with(Repeat.IF_DECLARED_IDEMPOTENT)
-                : verdict;
+                : null;
     }
 
     @Override
     public @Nullable Verdict classifyResult(Object result) {
-        int status = status(result);
-        if (status == 0) {
-            return null;
+        int status = HttpMessages.status(result);
+        return status == 0 ? null : ofResponse(result, status);
+    }
+
+    private static Verdict ofResponse(Object response, int status) {
+        if (ofStatus(status).repeat() == Repeat.NEVER && status != CONTENT_TOO_LARGE) {
+            return ofStatus(status);
         }
-        Verdict verdict = ofStatus(status);
-        if (verdict.repeat() == Repeat.NEVER) {
-            return verdict;
+        Verdict verdict = ofStatus(status, header(response, "Retry-After"), header(response, "Date"));
+        if (verdict.repeat() == Repeat.ALWAYS && followsOtherRequest(response)) {
+            verdict = verdict.with(Repeat.IF_IDEMPOTENT);
         }
-        if (followsUnsafeRequest(result) || (verdict.repeat() == Repeat.IF_IDEMPOTENT && showsUnsafeMethod(result))) {
-            verdict = verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
+        return verdict.repeat() == Repeat.IF_IDEMPOTENT
+                        && HttpMessages.idempotency(response) == Idempotency.NOT_IDEMPOTENT
+                ? verdict.with(Repeat.IF_DECLARED_IDEMPOTENT)
+                : verdict;
+    }
+
+    /** The status says nothing about a request that was redirected, or that the client has already repeated. */
+    private static boolean followsOtherRequest(Object response) {
+        if (response instanceof Throwable failure) {
+            for (Throwable each : failure.getSuppressed()) {
+                if (String.valueOf(each.getMessage()).startsWith(AWS_ATTEMPT)) {
+                    return true;
+                }
+            }
         }
-        return verdict.after(delay(header(result, "Retry-After"), header(result, "Date")));
+        return HttpMessages.ofPrevious(response) == Idempotency.NOT_IDEMPOTENT;
+    }
+
+    /** Older versions of Feign keep the headers in the cause. */
+    private static String header(Object response, String name) {
+        String value = HttpMessages.header(response, name);
+        return value.isEmpty() && response instanceof Throwable failure && failure.getCause() != null
+                ? HttpMessages.header(failure.getCause(), name)
+                : value;
     }
 
     @Override
     public boolean inspects(Class<?> resultType) {
-        return resultType == Object.class
-                || JDK_STATUS.isOf(resultType)
-                || HEADERS.isOf(resultType)
-                || FILTER_STATUS.isOf(resultType);
+        return resultType.isAssignableFrom(Closeable.class)
+                || resultType.getName().equals("org.springframework.http.HttpEntity")
+                || HttpMessages.isReadable(resultType)
+                || HttpMessages.isUnreadable(resultType);
     }
 
     @Override
     public boolean isIdempotent(Method method, List<@Nullable Object> arguments) {
-        return arguments.stream().noneMatch(HttpFailures::isUnsafeRequest)
-                && Arrays.stream(method.getAnnotations())
-                        .flatMap(each -> Stream.concat(
-                                Stream.of(each),
-                                Arrays.stream(each.annotationType().getAnnotations())))
-                        .noneMatch(each -> isUnsafe(EXCHANGE_METHOD.read(each)));
+        return RequestMethods.ofCall(method, arguments) != Idempotency.NOT_IDEMPOTENT;
     }
 
     @Override
     public @Nullable AutoCloseable resource(Object result) {
-        if (RELEASE_BODY.isOf(result.getClass())) {
-            return () -> TO_FUTURE.read(RELEASE_BODY.read(result));
-        }
-        Object holder = STATUS.isOf(result.getClass()) ? result : JDK_BODY.read(result);
-        return holder instanceof AutoCloseable resource ? resource : null;
-    }
-
-    private static int status(Object outcome) {
-        int status = JDK_STATUS.readInt(outcome);
-        status = status != 0 ? status : STATUS_VALUE.readInt(STATUS.read(outcome));
-        return status != 0 ? status : STATUS_VALUE.readInt(FILTER_STATUS.read(outcome));
-    }
-
-    /** These exceptions show that the server has executed the request, but not its method. */
-    private static boolean isUnreadableBody(Throwable failure) {
-        return REST_MESSAGE.read(failure) instanceof String message
-                ? message.startsWith("Error while extracting response")
-                        || message.startsWith("Could not extract response")
-                : failure.getClass().getName().equals("org.springframework.core.codec.DecodingException");
+        return HttpMessages.connection(result);
     }
 
     private static Duration delay(String retryAfter, String date) {
         return RetryAfterHeader.parse(
                 retryAfter, date, Environment.current().clock().instant());
-    }
-
-    private static String header(Object response, String name) {
-        Object spring = HEADERS.read(response);
-        spring = spring != null ? spring : AS_HEADERS.read(FILTER_HEADERS.read(response));
-        Object value = JDK_HEADER.read(JDK_HEADERS.read(response), name) instanceof Optional<?> jdk
-                ? jdk.orElse(null)
-                : HEADER.read(spring != null ? spring : REST_HEADERS.read(response), name);
-        return value == null ? "" : value.toString().strip();
-    }
-
-    /** A POST that was answered with a redirect may have been executed, whatever became of the request after it. */
-    private static boolean followsUnsafeRequest(Object response) {
-        return JDK_PREVIOUS.read(response) instanceof Optional<?> previous
-                && previous.isPresent()
-                && (showsUnsafeMethod(previous.get()) || followsUnsafeRequest(previous.get()));
-    }
-
-    private static boolean showsUnsafeMethod(Object outcome) {
-        return isUnsafeRequest(outcome)
-                || isUnsafeRequest(JDK_REQUEST.read(outcome))
-                || isUnsafeRequest(REQUEST.read(outcome))
-                || isUnsafeRequest(FILTER_REQUEST.read(outcome))
-                || (REST_MESSAGE.read(outcome) instanceof String message
-                        && UNSAFE_IN_MESSAGE.matcher(message).lookingAt());
-    }
-
-    private static boolean isUnsafeRequest(@Nullable Object request) {
-        return isUnsafe(JDK_METHOD.read(request))
-                || isUnsafe(METHOD_NAME.read(request))
-                || isUnsafe(METHOD_NAME.read(FILTER_METHOD.read(request)))
-                || isUnsafe(METHOD_NAME.read(METHOD.read(request)));
-    }
-
-    private static boolean isUnsafe(@Nullable Object method) {
-        return "POST".equals(method) || "PATCH".equals(method);
     }
 }

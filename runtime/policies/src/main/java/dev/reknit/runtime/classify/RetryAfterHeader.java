@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Locale;
 
@@ -13,12 +15,11 @@ import java.util.Locale;
 final class RetryAfterHeader {
     private static final int MAX_DIGITS = 18;
 
-    /** The standard format, and the two obsolete ones that recipients must accept. */
-    private static final List<DateTimeFormatter> DATES = List.of(
-            DateTimeFormatter.RFC_1123_DATE_TIME,
-            DateTimeFormatter.ofPattern("EEEE, dd-MMM-yy HH:mm:ss 'GMT'", Locale.US)
-                    .withZone(ZoneOffset.UTC),
-            DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.US).withZone(ZoneOffset.UTC));
+    /** A year of two digits that would be further in the future than this lies in the past (section 5.6.7). */
+    private static final int YEARS_AHEAD = 50;
+
+    private static final DateTimeFormatter ASCTIME =
+            DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.US).withZone(ZoneOffset.UTC);
 
     private RetryAfterHeader() {}
 
@@ -39,7 +40,15 @@ final class RetryAfterHeader {
     }
 
     private static Instant instant(String text, Instant otherwise) {
-        for (DateTimeFormatter each : DATES) {
+        DateTimeFormatter rfc850 = new DateTimeFormatterBuilder()
+                .appendPattern("EEEE, dd-MMM-")
+                .appendValueReduced(
+                        ChronoField.YEAR, 2, 2, otherwise.atZone(ZoneOffset.UTC).getYear() + YEARS_AHEAD - 99)
+                .appendPattern(" HH:mm:ss 'GMT'")
+                .toFormatter(Locale.US)
+                .withZone(ZoneOffset.UTC);
+        // Recipients must accept the two obsolete formats too.
+        for (DateTimeFormatter each : List.of(DateTimeFormatter.RFC_1123_DATE_TIME, rfc850, ASCTIME)) {
             try {
                 return ZonedDateTime.parse(text, each).toInstant();
             } catch (DateTimeException otherFormat) {

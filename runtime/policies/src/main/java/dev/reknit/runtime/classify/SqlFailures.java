@@ -3,6 +3,7 @@ package dev.reknit.runtime.classify;
 import dev.reknit.Classifier;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
+import dev.reknit.runtime.client.Getter;
 import org.jspecify.annotations.Nullable;
 
 /**

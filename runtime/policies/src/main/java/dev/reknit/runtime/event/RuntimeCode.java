@@ -37,6 +37,13 @@ public enum RuntimeCode implements Condition {
     RATE_LIMIT_STORE_RECOVERED("ratelimit", INFO, "back end of shared rate limits has recovered", "", ""),
     RATE_LIMIT_CLEANUP_FAILED("ratelimit", WARN, "idle rate limit buckets not deleted", "table sqlState", ""),
     CLASSIFIER_FAILED("plan", WARN, "classifier or predicate threw, outcome not classified", "at failure", ""),
+    RESULT_NOT_READABLE(
+            "plan",
+            WARN,
+            "HTTP status of a result cannot be read, breakers ignore it",
+            "at resultType",
+            "add a Classifier or failIf for this type; for a Call, execute it in the method"),
+    REPEAT_WITHHELD("retry", WARN, "call not repeated, it may have been executed", "at reason fix", ""),
     RESULT_CLOSE_FAILED("plan", WARN, "discarded result could not be closed", "at resultType failure", ""),
     LOCK_STORE_OPENED("lock", INFO, "lock store opened", "location", ""),
     LOCK_FOLDER_TEMPORARY(

@@ -9,6 +9,8 @@ import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Classification;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.PooledMethod;
+import dev.reknit.runtime.Run;
 import dev.reknit.runtime.event.Event.FailedOver;
 import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.redundancy.Rotation.Slot;
@@ -48,6 +50,9 @@ final class Failover {
 
     private int turn;
 
+    /** Null during a first attempt that needs none. */
+    private volatile @Nullable Run run;
+
     /** Why the remaining members cannot be tried; null if they can. */
     private @Nullable String obstacle;
 
@@ -72,6 +77,10 @@ final class Failover {
         Choice first = new Choice(slot.roster(), slot.index(), slot.counted());
         tried.add(first);
         return first;
+    }
+
+    void continueIn(Run begun) {
+        run = begun;
     }
 
     Environment environment() {
@@ -109,7 +118,12 @@ final class Failover {
 
     @Nullable
     Object invoke(Choice choice) throws Throwable {
-        Object result = target.invoker().invoke(choice.instance(), arguments);
+        Run begun = run;
+        // The voters are not rivals: each is meant to execute the call.
+        Object result = begun == null || plan.strategy() == Strategy.VOTE
+                ? target.invoker().invoke(choice.instance(), arguments)
+                : PooledMethod.attempt(
+                        begun, choice.instance(), () -> target.invoker().invoke(choice.instance(), arguments));
         plan.look(target.method(), result);
         return result;
     }
@@ -230,9 +244,7 @@ final class Failover {
     /** Classifies an outcome; returns null for a good result. An exception of {@code accept} ends the call. */
     @Nullable
     FailedAttempt assess(Choice choice, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
-        Verdict verdict = thrown == null
-                ? target.classification().verdict(owner(), value, null)
-                : target.classification().ofAttempt(owner(), thrown, choice.instance(), arguments);
+        Verdict verdict = target.classification().verdict(owner(), value, thrown);
         if (thrown != null) {
             return new FailedAttempt(Fault.THREW, thrown, verdict, null);
         }
@@ -266,6 +278,8 @@ final class Failover {
         boolean continues = false;
         if (FailoverRule.stops(failure, callerWaits) || (hadTime && deadline.leftNanos() == 0)) {
             abandoned(choice);
+        } else if (classification.isNeutral(owner(), null, failure)) {
+            health().ejections().undecided(choice.instance(), now());
         } else if (plan.rule().passesOn(classification, attempt)) {
             passedOn(choice, attempt);
         } else {
@@ -273,12 +287,7 @@ final class Failover {
             continues = attempt.fault() != Fault.HUNG
                     || !classification.excludes(plan.rule().matcher(), failure);
         }
-        Repeat condition = attempt.verdict().repeat();
-        if (condition != Repeat.NEVER && !permits(condition, choice)) {
-            classification.markInDoubt(owner(), failure);
-            return false;
-        }
-        return continues && condition != Repeat.NEVER;
+        return continues && permits(attempt.verdict().repeat(), choice, failure);
     }
 
     private void passedOn(Choice choice, FailedAttempt attempt) {
@@ -311,11 +320,16 @@ final class Failover {
         }
     }
 
-    /** Returns whether a call that went to a member may be sent again. The member's own class can forbid it too. */
+    /** Returns whether a call that has no outcome yet may be sent to another member too. */
     boolean permits(Repeat condition, Choice choice) {
-        return target.classification().permits(condition, target.method(), arguments)
-                && (condition == Repeat.ALWAYS
-                        || !target.path().isNonIdempotentIn(choice.instance().getClass()));
+        return permits(condition, choice, null);
+    }
+
+    private boolean permits(Repeat condition, Choice choice, @Nullable Throwable failure) {
+        Run begun = run;
+        return begun == null
+                ? target.classification().permits(condition, target.method(), arguments)
+                : PooledMethod.permits(begun, condition, choice.instance(), failure);
     }
 
     /** Records that the caller no longer waits for an attempt. Thread-safe. */

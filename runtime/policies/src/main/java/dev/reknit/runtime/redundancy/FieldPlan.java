@@ -15,6 +15,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.budget.BudgetNumbers;
 import dev.reknit.runtime.budget.BudgetShare;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.invoke.MethodHandles;
@@ -54,6 +55,7 @@ final class FieldPlan {
     private final boolean rethrows;
     private final boolean failsBack;
     private final boolean inspectsResults;
+    private final @Nullable FirstAttempts firstAttempts;
     private final boolean lendsResources;
     private final @Nullable OwnerMethod id;
     private final @Nullable BudgetShare budget;
@@ -191,6 +193,10 @@ final class FieldPlan {
                     .filter(each -> !Modifier.isStatic(each.getModifiers()))
                     .forEach(each -> paths.put(each, field.method(each)));
         }
+        this.firstAttempts = paths.values().stream()
+                .map(PooledMethod::firstAttempts)
+                .reduce(FirstAttempts::or)
+                .orElse(null);
         this.inspectsResults =
                 paths.values().stream().anyMatch(each -> each.classification().inspectsResults());
         this.lendsResources =
@@ -355,6 +361,12 @@ final class FieldPlan {
     /** Whether nothing but the strategy matters as long as all instances are well. */
     private boolean isPlain() {
         return accept == null && weight == null && outliers == null && slowStartNanos == 0;
+    }
+
+    /** Returns the marks of direct calls of any method; null if the pool has no methods. */
+    @Nullable
+    FirstAttempts firstAttempts() {
+        return firstAttempts;
     }
 
     /** Whether an instance may be called without more ado as long as all are well. */

@@ -1,6 +1,9 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.Detour;
 import dev.reknit.runtime.redundancy.Rotation.Slot;
+import dev.reknit.runtime.repeat.AttemptMark;
+import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +52,17 @@ public abstract class Front {
         return group.first();
     }
 
-    /** Returns the member in a slot. The prefix avoids a clash with a method of the interface. */
+    /** Begins the attempt, and returns the member in a slot. The prefix avoids a clash with a method of the interface. */
     protected final Object reknit$instance(Object slot) {
+        FirstAttempts marked = marks(slot);
+        if (marked != null && !marked.enter()) {
+            throw Detour.TAKEN;
+        }
         return ((Slot) slot).instance();
+    }
+
+    private static @Nullable FirstAttempts marks(Object slot) {
+        return AttemptMark.isUsed() ? ((Slot) slot).plan().firstAttempts() : null;
     }
 
     /** Throws, for {@link #failed}, if a result is classified as anything but an answer. */
@@ -69,6 +80,10 @@ public abstract class Front {
 
     /** A call of what {@link #first} gave succeeded. */
     protected final void succeeded(Object slot) {
+        FirstAttempts marked = marks(slot);
+        if (marked != null) {
+            marked.leave();
+        }
         group.succeeded((Slot) slot);
     }
 

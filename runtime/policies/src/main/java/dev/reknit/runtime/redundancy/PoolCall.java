@@ -1,9 +1,11 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.Detour;
 import dev.reknit.runtime.Gate;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PooledMethod;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.repeat.AttemptMark;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.Arrays;
 import java.util.List;
@@ -50,6 +52,11 @@ final class PoolCall implements PooledMethod.Call, Layer {
         Object result;
         try {
             pendingMembers = failover.awaitMembers();
+            if (pendingMembers == null
+                    && AttemptMark.isUsed()
+                    && !path.firstAttempts().enter()) {
+                throw Detour.TAKEN;
+            }
             result = pendingMembers == null ? make() : null;
         } catch (Throwable failure) {
             return failed(failure);
@@ -57,7 +64,13 @@ final class PoolCall implements PooledMethod.Call, Layer {
         if (pendingMembers != null) {
             return path.start(this);
         }
-        return succeedsAtOnce(result) ? result : returned(result);
+        if (!succeedsAtOnce(result)) {
+            return returned(result);
+        }
+        if (AttemptMark.isUsed()) {
+            path.firstAttempts().leave();
+        }
+        return result;
     }
 
     private boolean succeedsAtOnce(@Nullable Object result) {
@@ -111,6 +124,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
     @Override
     public Layer around(Run begun) {
         run = begun;
+        failover.continueIn(begun);
         return this;
     }
 

@@ -100,6 +100,10 @@ final class RetryLayer implements Layer {
             gaveUp(STOPPED, End.NOT_RETRYABLE);
             return PASS;
         }
+        if (run.classification().asksForTooLong(run.self(), run.value(), run.failure())) {
+            gaveUp("the callee asks for a longer delay than Classify.maxRetryAfter", End.TOO_LATE);
+            return PASS;
+        }
         long wait = policy.waits()
                 .before(attempts, run.verdict().delay(), run.environment().random());
         String tooLate = tooLate(wait);

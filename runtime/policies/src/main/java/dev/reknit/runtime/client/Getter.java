@@ -1,7 +1,8 @@
-package dev.reknit.runtime.classify;
+package dev.reknit.runtime.client;
 
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A public method of a library that the runtime does not depend on, and whose class loader it may not see. The method
  * is found through the supertypes of each receiver. Calls allocate nothing. Thread-safe.
  */
-final class Getter extends ClassValue<Optional<MethodHandle>> {
+public final class Getter extends ClassValue<Optional<MethodHandle>> {
     private final List<String> owners;
     private final String name;
     private final Class<?>[] parameters;
@@ -24,7 +25,7 @@ final class Getter extends ClassValue<Optional<MethodHandle>> {
     }
 
     /** Returns a method without parameters that each of some types has. */
-    static Getter of(String name, String... owners) {
+    public static Getter of(String name, String... owners) {
         return new Getter(List.of(owners), name);
     }
 
@@ -42,7 +43,8 @@ final class Getter extends ClassValue<Optional<MethodHandle>> {
         }
         try {
             MethodHandle handle = MethodHandles.publicLookup().unreflect(type.getMethod(name, parameters));
-            return Optional.of(handle.asType(handle.type().erase()));
+            MethodType erased = handle.type().erase();
+            return Optional.of(handle.asType(erased.returnType() == int.class ? erased : erased.generic()));
         } catch (ReflectiveOperationException unsupported) {
             throw new IllegalStateException(
                     "This version of " + type.getName() + " has no method " + name
@@ -56,8 +58,7 @@ final class Getter extends ClassValue<Optional<MethodHandle>> {
     }
 
     /** Calls the method; returns null if the receiver is null or of another type. */
-    @Nullable
-    Object read(@Nullable Object receiver) {
+    public @Nullable Object read(@Nullable Object receiver) {
         MethodHandle handle = handle(receiver);
         try {
             return handle == null ? null : (Object) handle.invokeExact(receiver);

@@ -1,0 +1,244 @@
+package dev.reknit.runtime;
+
+import dev.reknit.Idempotent;
+import dev.reknit.RefusedCallException;
+import dev.reknit.Verdict.Repeat;
+import dev.reknit.runtime.client.FirstConnection;
+import dev.reknit.runtime.client.Idempotency;
+import dev.reknit.runtime.client.ReachedCode;
+import dev.reknit.runtime.event.RuntimeCode;
+import dev.reknit.runtime.repeat.AttemptMark;
+import dev.reknit.runtime.repeat.CallMarks;
+import dev.reknit.runtime.repeat.DoubtfulFailures;
+import dev.reknit.runtime.repeat.FirstAttempts;
+import dev.reknit.runtime.repeat.FirstAttempts.Effect;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether one call may be executed again, by a retry, a hedge, an alternate or another member of a pool. It may
+ * if it was not executed, or is idempotent; and if no non-idempotent call within it may have been executed. Thread-safe.
+ */
+final class Repeats {
+    private static final String DECLARE = "declare @Idempotent if executing the call twice is safe";
+
+    private final Run run;
+    private final Classification classification;
+    private final @Nullable FirstAttempts firstAttempts;
+    private final CallMarks marks;
+
+    /** Whether the attempts need marks of their own. */
+    private final boolean encloses;
+
+    /** The pool member of the latest attempt; null for a method. */
+    private volatile @Nullable Object member;
+
+    /** Whether the enclosing calls were marked after a look at this call, which its result may correct. */
+    private volatile boolean examined;
+
+    private volatile boolean refused;
+
+    private record Objection(String reason, String fix) {}
+
+    /** @param entered whether the call comes from the fast path */
+    Repeats(Run run, Way way, boolean entered) {
+        this.run = run;
+        this.classification = way.plan().classification();
+        this.firstAttempts = run.method() instanceof PooledMethod pooled ? pooled.firstAttempts() : way.firstAttempts();
+        this.encloses = way.plan().encloses() && !run.method().isIntercepted();
+        String name = firstAttempts == null ? nameOf(run.method()) : firstAttempts.name();
+        this.marks = entered ? CallMarks.resume(name, encloses) : CallMarks.begin(name);
+    }
+
+    static String nameOf(Guarded method) {
+        return method.site().owner().getName() + '.' + method.site().member();
+    }
+
+    /** Records that the fast path has made no attempt. */
+    void detoured() {
+        marks.forgetAttempt();
+    }
+
+    /** Begins an attempt of a method on this thread. A pool begins its own, because only it knows the member. */
+    AttemptMark.Binding beginAttempt() {
+        return run.method() instanceof PooledMethod ? AttemptMark.Binding.NONE : beginAttempt(null);
+    }
+
+    /** Returns an invoker that makes each invocation an attempt, on whichever thread. */
+    Invoker marking(Invoker body) {
+        return (self, arguments) -> {
+            try (AttemptMark.Binding marked = beginAttempt()) {
+                return body.invoke(self, arguments);
+            }
+        };
+    }
+
+    /**
+     * Begins an attempt on this thread, until the result is closed.
+     *
+     * @param callee the pool member; null for a method
+     * @throws RefusedCallException if the attempt would repeat a non-idempotent call
+     */
+    AttemptMark.Binding beginAttempt(@Nullable Object callee) {
+        member = callee;
+        if (marksEnclosing(callee) && !marks.start()) {
+            marks.retract();
+            refused = true;
+            throw new RefusedCallException(run.method().site()
+                    + " is not known to be idempotent, and another attempt of an enclosing call has already started such"
+                    + " a call; " + DECLARE + ", or remove the enclosing hedge or retry");
+        }
+        return encloses ? marks.beginAttempt() : AttemptMark.Binding.NONE;
+    }
+
+    private boolean marksEnclosing(@Nullable Object callee) {
+        if (classification.effect() == Effect.NONE) {
+            return false;
+        }
+        if (firstAttempts != null && firstAttempts.marksUnseen()) {
+            return true;
+        }
+        examined = true;
+        return idempotency(callee, null) != Idempotency.IDEMPOTENT;
+    }
+
+    /** Continues the latest attempt of a pool on this thread, to start the work of its result. */
+    AttemptMark.Binding continueMemberAttempt() {
+        return run.method() instanceof PooledMethod ? marks.continueAttempt() : AttemptMark.Binding.NONE;
+    }
+
+    /**
+     * Returns whether the call may be repeated, and logs the reason and the fix if it is not safe.
+     *
+     * @param callee the pool member that was called; null for a method
+     * @param outcome the exception or result of the last attempt; null if there is none
+     */
+    boolean permits(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {
+        member = callee;
+        if (condition == Repeat.NEVER) {
+            return false;
+        }
+        Objection objection = ownObjection(condition, callee, outcome);
+        objection = objection != null ? objection : innerObjection(condition);
+        if (objection != null) {
+            run.publish(RuntimeCode.REPEAT_WITHHELD.with(run.method().site(), objection.reason, objection.fix));
+        }
+        return objection == null;
+    }
+
+    private @Nullable Objection ownObjection(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {
+        if (classification.isDeclaredIdempotent() && !forbids(callee)) {
+            return null;
+        }
+        if (condition == Repeat.ALWAYS) {
+            return outcome instanceof Throwable failure && !provesNotSent(failure, callee)
+                    ? new Objection(
+                            "the client may have sent the request before it failed to connect",
+                            "turn off the client's redirects and retries, and set Classify.connectsOnce")
+                    : null;
+        }
+        Idempotency shown = idempotency(callee, outcome);
+        if (shown == Idempotency.IDEMPOTENT && condition == Repeat.IF_IDEMPOTENT) {
+            return null;
+        }
+        return new Objection(
+                switch (shown) {
+                    case NOT_IDEMPOTENT -> "the call is not idempotent";
+                    case IDEMPOTENT -> "the outcome shows a request that may not be idempotent";
+                    case UNKNOWN, NO_REQUEST -> "the HTTP method is not visible";
+                },
+                DECLARE);
+    }
+
+    private @Nullable Objection innerObjection(Repeat condition) {
+        if (!encloses) {
+            return null;
+        }
+        String inner = marks.executed();
+        if (inner == null && condition != Repeat.ALWAYS && run.method() instanceof GuardedMethod method) {
+            boolean lazy = method.deferred() != null && !(method.deferred() instanceof SuspendFunction);
+            inner = ReachedCode.nonIdempotentElsewhere(method.method(), lazy, Repeats::declared);
+        }
+        return inner == null || inner.isEmpty()
+                ? null
+                : new Objection(
+                        "it calls " + inner + ", which is not known to be idempotent",
+                        "move that call out of the method, or " + DECLARE);
+    }
+
+    private boolean provesNotSent(Throwable failure, @Nullable Object callee) {
+        List<List<Throwable>> chains = classification.unconfirmedConnections(run.self(), failure);
+        if (chains.isEmpty() || idempotency(callee, failure) == Idempotency.IDEMPOTENT) {
+            return true;
+        }
+        Object target = target(callee);
+        Class<?> owner = run.method().site().owner();
+        return chains.stream()
+                .allMatch(each -> FirstConnection.isProven(
+                        each,
+                        target == null ? List.of(owner) : List.of(owner, target.getClass()),
+                        code(callee),
+                        callee == null ? run.self() : callee,
+                        run.arguments()));
+    }
+
+    private Idempotency idempotency(@Nullable Object callee, @Nullable Object outcome) {
+        return forbids(callee)
+                ? Idempotency.NOT_IDEMPOTENT
+                : classification.idempotency(run.method().method(), run.arguments(), () -> code(callee), outcome);
+    }
+
+    private boolean forbids(@Nullable Object callee) {
+        return callee != null
+                && run.method() instanceof PooledMethod pooled
+                && pooled.isNonIdempotentIn(callee.getClass());
+    }
+
+    private ReachedCode code(@Nullable Object callee) {
+        Object target = target(callee);
+        Method method = run.method() instanceof GuardedLambda
+                ? Guard.MAKE
+                : run.method().method();
+        ReachedCode own = target == null
+                ? ReachedCode.of(method, Repeats::declared)
+                : ReachedCode.of(target, method, Repeats::declared);
+        return own.with(run.method() instanceof GuardedLambda ? new Object[0] : run.arguments(), Repeats::declared);
+    }
+
+    /** Returns the object that has the code of the call; null if the guarded method has it. */
+    private @Nullable Object target(@Nullable Object callee) {
+        return run.method() instanceof GuardedLambda
+                ? Guard.written(Objects.requireNonNull(run.arguments()[GuardedLambda.BODY]))
+                : callee;
+    }
+
+    private static @Nullable Boolean declared(Method method) {
+        Idempotent declared = Declared.of(method).annotation(Idempotent.class);
+        return declared == null ? null : declared.value();
+    }
+
+    /** Leaves a mark on the enclosing calls only if this call may have been executed, and is not idempotent. */
+    void end() {
+        marks.end();
+        Throwable failure = run.failure();
+        boolean mayBeUnsafe = classification != Classification.DEFAULT || forbids(member);
+        if (refused
+                || !mayBeUnsafe
+                || (failure == null && !examined && run.verdict().isAnswer())) {
+            return;
+        }
+        Repeat condition = run.verdict().repeat() == Repeat.NEVER
+                ? Repeat.IF_IDEMPOTENT
+                : run.verdict().repeat();
+        if (ownObjection(condition, member, failure != null ? failure : run.value()) == null) {
+            marks.retract();
+            return;
+        }
+        boolean unused = marks.start();
+        if (failure != null) {
+            DoubtfulFailures.add(failure, classification.recognizes(run.self(), failure), marks);
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package dev.reknit.runtime.client;
+
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads from a class file the methods and fields that each method uses. The layout is that of the JVM specification,
+ * chapters 4 and 6. The runtime reads it, and not the weaver, because pool members, lambdas and classes under an aspect
+ * are not woven.
+ */
+final class ClassCode {
+    private static final int GETSTATIC = 178;
+    private static final int GETFIELD = 180;
+    private static final int INVOKEVIRTUAL = 182;
+    private static final int INVOKEINTERFACE = 185;
+    private static final int INVOKEDYNAMIC = 186;
+    private static final int IF_ACMPEQ = 165;
+    private static final int IF_ACMPNE = 166;
+    private static final int TABLESWITCH = 170;
+    private static final int LOOKUPSWITCH = 171;
+    private static final int WIDE = 196;
+    private static final int IINC = 132;
+    private static final int METHOD_HANDLE = 15;
+    private static final int REF_INVOKE_VIRTUAL = 5;
+
+    /** The length of each instruction by its opcode, 20 to a line; 0 where it varies. */
+    private static final String LENGTHS = "11111111111111112323"
+            + "32222211111111111111"
+            + "11111111111111222221"
+            + "11111111111111111111"
+            + "11111111111111111111"
+            + "11111111111111111111"
+            + "11111111111131111111"
+            + "11111111111113333333"
+            + "33333333320011111133"
+            + "33333553231133110433"
+            + "55";
+
+    /** How code uses a member. */
+    enum Kind {
+        CALL,
+        /** The method is the code of a lambda, or the target of a method reference. */
+        LAMBDA,
+        STATIC_FIELD,
+        FIELD
+    }
+
+    /**
+     * One use of a member.
+     *
+     * @param owner the binary name of the class that the code names
+     * @param factory for a lambda, a descriptor of its captured values and its interface; otherwise empty
+     */
+    record Use(Kind kind, String owner, String name, String descriptor, String factory) {}
+
+    private record Constant(int tag, int first, int second) {}
+
+    private final DataInputStream in;
+    private final Map<Integer, String> strings = new HashMap<>();
+    private final Map<Integer, Constant> constants = new HashMap<>();
+    private final Map<String, byte[]> code = new HashMap<>();
+    private final List<List<Integer>> bootstrapArguments = new ArrayList<>();
+
+    private ClassCode(byte[] file) {
+        in = new DataInputStream(new ByteArrayInputStream(file));
+    }
+
+    /**
+     * Returns the uses of each method that has code, by its name and descriptor.
+     *
+     * @throws IOException if the class has no readable class file
+     */
+    static Map<String, List<Use>> of(Class<?> type) throws IOException {
+        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+            if (file == null) {
+                throw new IOException("no class file of " + type.getName());
+            }
+            return new ClassCode(file.readAllBytes()).read();
+        } catch (IndexOutOfBoundsException malformed) {
+            throw new IOException("malformed class file of " + type.getName(), malformed);
+        }
+    }
+
+    private Map<String, List<Use>> read() throws IOException {
+        in.skipNBytes(8); // magic, version
+        readConstants();
+        in.skipNBytes(6); // flags, class, superclass
+        in.skipNBytes(2L * next()); // interfaces
+        for (int table = 0; table < 2; table++) { // fields, methods
+            for (int left = next(); left > 0; left--) {
+                in.skipNBytes(2);
+                readAttributes(string(next()) + string(next()));
+            }
+        }
+        readAttributes("");
+        Map<String, List<Use>> uses = new HashMap<>();
+        for (Map.Entry<String, byte[]> each : code.entrySet()) {
+            uses.put(each.getKey(), uses(ByteBuffer.wrap(each.getValue())));
+        }
+        return uses;
+    }
+
+    private void readConstants() throws IOException {
+        int count = next();
+        for (int i = 1; i < count; i++) {
+            int tag = in.readUnsignedByte();
+            switch (tag) {
+                case 1 -> strings.put(i, in.readUTF());
+                case 7, 8, 16, 19, 20 -> constants.put(i, new Constant(tag, next(), 0));
+                case METHOD_HANDLE -> constants.put(i, new Constant(tag, in.readUnsignedByte(), next()));
+                case 3, 4, 9, 10, 11, 12, 17, 18 -> constants.put(i, new Constant(tag, next(), next()));
+                case 5, 6 -> constants.put(i++, new Constant(tag, in.readInt(), in.readInt())); // two entries
+                default -> throw new IOException("unknown constant pool tag " + tag);
+            }
+        }
+    }
+
+    private void readAttributes(String member) throws IOException {
+        for (int left = next(); left > 0; left--) {
+            String name = string(next());
+            int length = in.readInt();
+            if (name.equals("Code")) {
+                in.skipNBytes(4); // stack, locals
+                byte[] instructions = in.readNBytes(in.readInt());
+                code.put(member, instructions);
+                in.skipNBytes(length - 8L - instructions.length);
+            } else if (name.equals("BootstrapMethods")) {
+                readBootstrapMethods();
+            } else {
+                in.skipNBytes(length);
+            }
+        }
+    }
+
+    private void readBootstrapMethods() throws IOException {
+        for (int left = next(); left > 0; left--) {
+            in.skipNBytes(2);
+            List<Integer> arguments = new ArrayList<>();
+            for (int count = next(); count > 0; count--) {
+                arguments.add(next());
+            }
+            bootstrapArguments.add(arguments);
+        }
+    }
+
+    private List<Use> uses(ByteBuffer instructions) throws IOException {
+        List<Use> uses = new ArrayList<>();
+        for (int at = 0; at < instructions.limit(); at += length(instructions, at)) {
+            int opcode = Byte.toUnsignedInt(instructions.get(at));
+            if (opcode == GETFIELD) {
+                uses.add(use(Kind.FIELD, instructions.getChar(at + 1), ""));
+            } else if (opcode == GETSTATIC && !isComparison(Byte.toUnsignedInt(instructions.get(at + 3)))) {
+                uses.add(use(Kind.STATIC_FIELD, instructions.getChar(at + 1), ""));
+            } else if (opcode >= INVOKEVIRTUAL && opcode <= INVOKEINTERFACE) {
+                uses.add(use(Kind.CALL, instructions.getChar(at + 1), ""));
+            } else if (opcode == INVOKEDYNAMIC) {
+                addLambda(constant(instructions.getChar(at + 1)), uses);
+            }
+        }
+        return uses;
+    }
+
+    private static boolean isComparison(int opcode) {
+        return opcode == IF_ACMPEQ || opcode == IF_ACMPNE;
+    }
+
+    private void addLambda(Constant site, List<Use> uses) throws IOException {
+        for (int each : bootstrapArguments.get(site.first)) {
+            Constant argument = constant(each);
+            if (argument.tag == METHOD_HANDLE && argument.first >= REF_INVOKE_VIRTUAL) {
+                uses.add(use(Kind.LAMBDA, argument.second, string(constant(site.second).second)));
+            }
+        }
+    }
+
+    private static int length(ByteBuffer instructions, int at) {
+        int opcode = Byte.toUnsignedInt(instructions.get(at));
+        int table = (at + 4) & ~3;
+        return switch (opcode) {
+            case TABLESWITCH -> table - at + 16 + 4 * (instructions.getInt(table + 8) - instructions.getInt(table + 4));
+            case LOOKUPSWITCH -> table - at + 8 + 8 * instructions.getInt(table + 4);
+            case WIDE -> Byte.toUnsignedInt(instructions.get(at + 1)) == IINC ? 6 : 4;
+            default -> LENGTHS.charAt(opcode) - '0';
+        };
+    }
+
+    private Use use(Kind kind, int index, String factory) throws IOException {
+        Constant member = constant(index);
+        Constant signature = constant(member.second);
+        String owner = string(constant(member.first).first).replace('/', '.');
+        return new Use(kind, owner, string(signature.first), string(signature.second), factory);
+    }
+
+    private Constant constant(int index) throws IOException {
+        Constant found = constants.get(index);
+        if (found == null) {
+            throw new IOException("no constant at index " + index);
+        }
+        return found;
+    }
+
+    private String string(int index) {
+        return strings.getOrDefault(index, "");
+    }
+
+    private int next() throws IOException {
+        return in.readUnsignedShort();
+    }
+}

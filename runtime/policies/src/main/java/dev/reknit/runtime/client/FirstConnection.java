@@ -1,0 +1,204 @@
+package dev.reknit.runtime.client;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether a failed connection was the first of a call, so that no request was sent. It may not be if the client
+ * follows redirects, or reconnects after the server has read the request.
+ *
+ * <p>The stack traces show which libraries lie between the application and the socket. Each must be known to add no
+ * connection. {@code HttpURLConnection} shows a second connection in its frames. The JDK's {@code HttpClient} and OkHttp
+ * do not, so the client is looked up in the fields that the call can reach, and asked. The nearest clients decide; if
+ * there is none, nothing is proven.
+ */
+public final class FirstConnection {
+    /** Packages that pass a request on once. */
+    private static final Pattern TRANSPARENT =
+            Pattern.compile("(java|javax|jdk|sun|com\\.sun|kotlin|kotlinx|reactor\\.core|"
+                    + "reactor\\.adapter|dev\\.reknit|org\\.aspectj|okhttp3|okio|retrofit2|"
+                    + "org\\.springframework\\.(web|http|aop|cglib|util))\\..*");
+
+    /** These have their own contract: JDBC drivers report a reconnection by their state, and gRPC has no redirects. */
+    private static final Pattern TRUSTED = Pattern.compile("java\\.sql\\.SQLException|io\\.grpc\\.Status\\w*Exception");
+
+    private static final Pattern SECOND_CONNECTION =
+            Pattern.compile("followRedirect0?|parseHTTP(Header)?|writeRequests");
+
+    private static final Getter JDK_REDIRECTS = Getter.of("followRedirects", "java.net.http.HttpClient");
+    private static final Getter OK_REDIRECTS = Getter.of("followRedirects", "okhttp3.OkHttpClient");
+    private static final Getter OK_RECONNECTS = Getter.of("retryOnConnectionFailure", "okhttp3.OkHttpClient");
+
+    /** Enough for the proxy of an HTTP interface, its adapter, its client and their request factories. */
+    private static final int MAX_DEPTH = 20;
+
+    private static final int MAX_OBJECTS = 2_000;
+    private static final int MAX_ELEMENTS = 16;
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            try {
+                return Stream.of(type.getDeclaredFields())
+                        .filter(each -> !each.getType().isPrimitive() && !isInfrastructure(each.getType()))
+                        .filter(Field::trySetAccessible)
+                        .toList();
+            } catch (LinkageError optionalDependency) {
+                return List.of();
+            }
+        }
+    };
+
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final List<Object> next = new ArrayList<>();
+
+    private FirstConnection() {}
+
+    /**
+     * Returns whether no request can have preceded a failure to connect.
+     *
+     * @param chain the failure and its causes
+     * @param callers classes of the application that made the call
+     * @param self the object or pool member that was called; null for a static method
+     */
+    public static boolean isProven(
+            List<Throwable> chain,
+            List<Class<?>> callers,
+            ReachedCode code,
+            @Nullable Object self,
+            @Nullable Object[] arguments) {
+        if (chain.stream().anyMatch(FirstConnection::isTrusted)) {
+            return true;
+        }
+        List<StackTraceElement> frames = libraryFrames(chain, callers);
+        if (chain.stream().allMatch(each -> each.getStackTrace().length == 0)
+                || !frames.stream().allMatch(FirstConnection::connectsOnce)) {
+            return false;
+        }
+        try {
+            return connectOnce(frames, "jdk.internal.net.http.", JDK_REDIRECTS, code, self, arguments)
+                    && connectOnce(frames, "okhttp3.", OK_REDIRECTS, code, self, arguments);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
+            return false;
+        }
+    }
+
+    private static boolean isTrusted(Throwable failure) {
+        return Stream.<Class<?>>iterate(failure.getClass(), each -> each != null, Class::getSuperclass)
+                .anyMatch(each -> TRUSTED.matcher(each.getName()).matches());
+    }
+
+    private static List<StackTraceElement> libraryFrames(List<Throwable> chain, List<Class<?>> callers) {
+        List<ApplicationPackages> application =
+                callers.stream().map(ApplicationPackages::of).toList();
+        return chain.stream()
+                .flatMap(each -> Stream.of(each.getStackTrace())
+                        .takeWhile(frame -> application.stream().noneMatch(one -> one.contain(frame.getClassName()))))
+                .toList();
+    }
+
+    private static boolean connectsOnce(StackTraceElement frame) {
+        return TRANSPARENT.matcher(frame.getClassName()).matches()
+                && !(frame.getClassName().startsWith("sun.net.www.")
+                        && SECOND_CONNECTION.matcher(frame.getMethodName()).matches());
+    }
+
+    /** Asks the clients of a library, if the frames show it. */
+    private static boolean connectOnce(
+            List<StackTraceElement> frames,
+            String library,
+            Getter redirects,
+            ReachedCode code,
+            @Nullable Object self,
+            @Nullable Object[] arguments)
+            throws IllegalAccessException {
+        if (frames.stream().noneMatch(each -> each.getClassName().startsWith(library))) {
+            return true;
+        }
+        FirstConnection search = new FirstConnection();
+        for (Field each : code.staticFields()) {
+            search.add(each.get(null));
+        }
+        search.add(self);
+        Stream.of(arguments).forEach(search::add);
+        return !code.configuresClient() && search.nearestConnectOnce(redirects);
+    }
+
+    private boolean nearestConnectOnce(Getter redirects) throws IllegalAccessException {
+        boolean found = false;
+        // Static fields, arguments and their fields all count as nearest.
+        for (int depth = 0; depth < MAX_DEPTH && !(found && depth > 1); depth++) {
+            List<Object> level = List.copyOf(next);
+            next.clear();
+            for (Object each : level) {
+                Object follows = redirects.read(each);
+                if (follows == null) {
+                    addParts(each);
+                } else if (follows.toString().matches("NEVER|false")
+                        && !Boolean.TRUE.equals(OK_RECONNECTS.read(each))) {
+                    found = true;
+                } else {
+                    return false;
+                }
+            }
+        }
+        return found;
+    }
+
+    private void addParts(Object object) throws IllegalAccessException {
+        // The collections of libraries may load their elements lazily.
+        boolean ofJdk = object.getClass().getClassLoader() == null;
+        if (Proxy.isProxyClass(object.getClass())) {
+            add(Proxy.getInvocationHandler(object));
+        } else if (object instanceof Object[] array) {
+            Stream.of(array).limit(MAX_ELEMENTS).forEach(this::add);
+        } else if (ofJdk && object instanceof List<?> list && (list instanceof ArrayList || isImmutable(list))) {
+            list.stream().limit(MAX_ELEMENTS).forEach(this::add);
+        } else if (ofJdk && object instanceof HashMap<?, ?> map) {
+            map.values().stream().limit(MAX_ELEMENTS).forEach(this::add);
+        } else {
+            if (object.getClass().isHidden()) {
+                // A lambda uses the static fields of its class without capturing them.
+                addFields(object.getClass().getNestHost(), null);
+            }
+            addFields(object.getClass(), object);
+        }
+    }
+
+    private static boolean isImmutable(List<?> list) {
+        return list.getClass().getName().startsWith("java.util.ImmutableCollections");
+    }
+
+    private void addFields(Class<?> of, @Nullable Object object) throws IllegalAccessException {
+        for (Class<?> type = of; type != null && type.getClassLoader() != null; type = type.getSuperclass()) {
+            for (Field each : FIELDS.get(type)) {
+                if (Modifier.isStatic(each.getModifiers()) == (object == null)) {
+                    add(each.get(object));
+                }
+            }
+        }
+    }
+
+    private void add(@Nullable Object object) {
+        if (object != null && !(object instanceof String) && seen.size() < MAX_OBJECTS && seen.add(object)) {
+            next.add(object);
+        }
+    }
+
+    /** These types lead to everything in the process. */
+    private static boolean isInfrastructure(Class<?> type) {
+        return type.getName()
+                .matches(
+                        "dev\\.reknit\\.runtime\\..*|.*(ClassLoader|BeanFactory|ApplicationContext|Registry|Log|Logger)");
+    }
+}

@@ -1,0 +1,278 @@
+package dev.reknit.runtime.client;
+
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the status, headers and request method of the responses, exceptions and requests of HTTP clients. Each library
+ * has one entry in {@link #FORMATS}. Reading a status allocates nothing. Thread-safe.
+ */
+public final class HttpMessages {
+    private static final String JDK = "java.net.http.";
+    private static final String SPRING = "org.springframework.http.";
+    private static final String REST = "org.springframework.web.client.";
+    private static final String REACTIVE = "org.springframework.web.reactive.function.client.";
+    private static final String APACHE = "org.apache.hc.core5.http.";
+    private static final String AWS = "software.amazon.awssdk.";
+    private static final String[] FEIGN = {"feign.Response", "feign.TypedResponse", "feign.FeignException"};
+
+    private static final Getter SPRING_STATUS = Getter.of("value", SPRING + "HttpStatusCode", SPRING + "HttpStatus");
+    private static final Getter SPRING_HEADER = Getter.byKey("getFirst", SPRING + "HttpHeaders");
+
+    /** The wrappers of responses, outermost first. */
+    private static final Getter[] WRAPPERS = {
+        Getter.of("response", "retrofit2.HttpException"),
+        Getter.of("raw", "retrofit2.Response"),
+        Getter.of("getHead", APACHE + "Message")
+    };
+
+    private static final List<Format> FORMATS =
+            List.of(jdk(), spring(), webClientFilter(), okHttp(), feign(), apache(), apacheException(), aws());
+
+    /** The index in {@link #FORMATS}, or -1. A class of the JDK as the value does not retain this class loader. */
+    private static final ClassValue<Integer> FORMAT = new ClassValue<>() {
+        @Override
+        protected Integer computeValue(Class<?> type) {
+            for (int i = 0; i < FORMATS.size(); i++) {
+                if (FORMATS.get(i).key.isOf(type)) {
+                    return i;
+                }
+            }
+            return Stream.of(WRAPPERS).anyMatch(each -> each.isOf(type)) ? WRAPPED : -1;
+        }
+    };
+
+    private static final int WRAPPED = -2;
+
+    /** From a response or exception to its request, and from there to the method and its name. */
+    private static final List<Getter> TO_METHOD = List.of(
+            Getter.of("request", JDK + "HttpResponse", REACTIVE + "ClientResponse", "okhttp3.Response", "okhttp3.Call"),
+            Getter.of("request", FEIGN),
+            Getter.of("getRequest", REACTIVE + "WebClientResponseException"),
+            Getter.of("request", "okhttp3.Interceptor$Chain"),
+            Getter.of("method", JDK + "HttpRequest", REACTIVE + "ClientRequest", "okhttp3.Request"),
+            Getter.of("httpMethod", "feign.Request"),
+            Getter.of("getMethod", SPRING + "HttpRequest", SPRING + "RequestEntity", APACHE + "HttpRequest"),
+            Getter.of("getMethod", REACTIVE + "WebClientRequestException"),
+            Getter.of("name", SPRING + "HttpMethod", "feign.Request$HttpMethod", APACHE + "Method"));
+
+    private static final Getter JDK_PREVIOUS = Getter.of("previousResponse", JDK + "HttpResponse");
+    private static final Getter OK_PREVIOUS = Getter.of("priorResponse", "okhttp3.Response");
+    private static final Getter REST_MESSAGE = Getter.of("getMessage", REST + "RestClientException");
+    private static final Getter BODY = Getter.of("body", JDK + "HttpResponse", "retrofit2.Response");
+    private static final Getter ERROR_BODY = Getter.of("errorBody", "retrofit2.Response");
+    private static final Getter RELEASE_BODY = Getter.of("releaseBody", REACTIVE + "ClientResponse");
+    private static final Getter TO_FUTURE = Getter.of("toFuture", "reactor.core.publisher.Mono");
+    private static final Getter UNSENT_CALL = Getter.of("request", "retrofit2.Call", "okhttp3.Call");
+
+    /** Spring's blocking clients name the method only in their messages, before the quoted body. */
+    private static final Pattern METHOD_IN_MESSAGE = Pattern.compile("[^\"]* on ([A-Z]+) request for ");
+
+    private static final Set<String> STATUS_GETTERS =
+            Set.of("status", "getStatus", "statusCode", "getStatusCode", "code", "getCode", "getStatusLine");
+
+    private static final ClassValue<Boolean> UNREADABLE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return !isReadable(type) && (UNSENT_CALL.isOf(type) || resemblesResponse(type));
+        }
+    };
+
+    /** @param key a getter that only the types of this library have */
+    private record Format(
+            Getter key, ToIntFunction<Object> status, BiFunction<Object, String, @Nullable Object> header) {}
+
+    private HttpMessages() {}
+
+    private static Format jdk() {
+        Getter status = Getter.of("statusCode", JDK + "HttpResponse");
+        Getter headers = Getter.of("headers", JDK + "HttpResponse");
+        Getter header = Getter.byKey("firstValue", JDK + "HttpHeaders");
+        return new Format(status, status::readInt, (response, name) -> header.read(headers.read(response), name));
+    }
+
+    private static Format spring() {
+        String exception = REACTIVE + "WebClientResponseException";
+        Getter status = Getter.of(
+                "getStatusCode",
+                SPRING + "ResponseEntity",
+                SPRING + "client.ClientHttpResponse",
+                REST + "RestClientResponseException",
+                exception);
+        Getter headers = Getter.of("getHeaders", SPRING + "HttpEntity", SPRING + "HttpMessage", exception);
+        Getter ofRest = Getter.of("getResponseHeaders", REST + "RestClientResponseException");
+        return new Format(
+                status,
+                response -> SPRING_STATUS.readInt(status.read(response)),
+                (response, name) ->
+                        SPRING_HEADER.read((ofRest.isOf(response.getClass()) ? ofRest : headers).read(response), name));
+    }
+
+    private static Format webClientFilter() {
+        Getter status = Getter.of("statusCode", REACTIVE + "ClientResponse");
+        Getter headers = Getter.of("headers", REACTIVE + "ClientResponse");
+        Getter asHeaders = Getter.of("asHttpHeaders", REACTIVE + "ClientResponse$Headers");
+        return new Format(
+                status,
+                response -> SPRING_STATUS.readInt(status.read(response)),
+                (response, name) -> SPRING_HEADER.read(asHeaders.read(headers.read(response)), name));
+    }
+
+    private static Format okHttp() {
+        Getter status = Getter.of("code", "okhttp3.Response");
+        return new Format(status, status::readInt, Getter.byKey("header", "okhttp3.Response")::read);
+    }
+
+    private static Format feign() {
+        Getter status = Getter.of("status", FEIGN);
+        Getter headers = Getter.of("headers", "feign.Response", "feign.TypedResponse");
+        Getter ofException = Getter.of("responseHeaders", "feign.FeignException");
+        return new Format(
+                status,
+                status::readInt,
+                (response, name) ->
+                        first((response instanceof Throwable ? ofException : headers).read(response), name));
+    }
+
+    private static @Nullable Object first(@Nullable Object headers, String name) {
+        if (headers instanceof Map<?, ?> all) {
+            for (Map.Entry<?, ?> each : all.entrySet()) {
+                if (name.equalsIgnoreCase(String.valueOf(each.getKey()))
+                        && each.getValue() instanceof Collection<?> values) {
+                    return values.stream().findFirst();
+                }
+            }
+        }
+        return null;
+    }
+
+    private static Format apache() {
+        Getter status = Getter.of("getCode", APACHE + "HttpResponse");
+        Getter header = Getter.byKey("getFirstHeader", APACHE + "HttpResponse");
+        Getter value = Getter.of("getValue", APACHE + "NameValuePair");
+        return new Format(status, status::readInt, (response, name) -> value.read(header.read(response, name)));
+    }
+
+    /** This exception drops the headers. */
+    private static Format apacheException() {
+        Getter status = Getter.of("getStatusCode", "org.apache.hc.client5.http.HttpResponseException");
+        return new Format(status, status::readInt, (response, name) -> "");
+    }
+
+    private static Format aws() {
+        Getter status = Getter.of("statusCode", AWS + "core.exception.SdkServiceException");
+        Getter details = Getter.of("awsErrorDetails", AWS + "awscore.exception.AwsServiceException");
+        Getter http = Getter.of("sdkHttpResponse", AWS + "awscore.exception.AwsErrorDetails");
+        Getter header = Getter.byKey("firstMatchingHeader", AWS + "http.SdkHttpResponse");
+        return new Format(
+                status, status::readInt, (failure, name) -> header.read(http.read(details.read(failure)), name));
+    }
+
+    /** Returns whether objects of a type have a status that this class can read. */
+    public static boolean isReadable(Class<?> type) {
+        return FORMAT.get(type) != -1;
+    }
+
+    /** Returns whether a type stands for an HTTP exchange whose status this class cannot read. */
+    public static boolean isUnreadable(Class<?> type) {
+        return UNREADABLE.get(type);
+    }
+
+    private static boolean resemblesResponse(Class<?> type) {
+        try {
+            Method[] methods = type.getMethods();
+            return Arrays.stream(methods)
+                            .anyMatch(each -> each.getParameterCount() == 0 && STATUS_GETTERS.contains(each.getName()))
+                    && Arrays.stream(methods).anyMatch(each -> each.getName().matches("headers?|get(All)?Headers?"))
+                    && Arrays.stream(methods)
+                            .anyMatch(each -> each.getDeclaringClass().getName().contains("Response"));
+        } catch (LinkageError optionalDependency) {
+            return false;
+        }
+    }
+
+    /** Returns the status of a response or exception; 0 if it has none. */
+    public static int status(Object outcome) {
+        Object response = unwrap(outcome);
+        int format = FORMAT.get(response.getClass());
+        return format < 0 ? 0 : Math.max(0, FORMATS.get(format).status.applyAsInt(response));
+    }
+
+    private static Object unwrap(Object outcome) {
+        Object response = outcome;
+        if (FORMAT.get(outcome.getClass()) == WRAPPED) {
+            for (Getter each : WRAPPERS) {
+                Object inner = each.read(response);
+                response = inner == null ? response : inner;
+            }
+        }
+        return response;
+    }
+
+    /** Returns the first value of a header of a response or exception; empty if there is none. */
+    public static String header(Object outcome, String name) {
+        Object response = unwrap(outcome);
+        int format = FORMAT.get(response.getClass());
+        Object found = format < 0 ? null : FORMATS.get(format).header.apply(response, name);
+        Object value = found instanceof Optional<?> optional ? optional.orElse(null) : found;
+        return value == null ? "" : value.toString().strip();
+    }
+
+    /** Returns what a request, or the response or exception of one, shows about its method. */
+    public static Idempotency idempotency(@Nullable Object message) {
+        if (message == null || message instanceof String) {
+            return Idempotency.NO_REQUEST;
+        }
+        if (REST_MESSAGE.read(message) instanceof String text) {
+            Matcher method = METHOD_IN_MESSAGE.matcher(text);
+            return Idempotency.ofMethod(method.lookingAt() ? method.group(1) : null);
+        }
+        Object reached = unwrap(message);
+        for (Getter each : TO_METHOD) {
+            Object next = each.read(reached);
+            reached = next == null ? reached : next;
+        }
+        return Idempotency.ofMethod(reached instanceof String name ? name : null)
+                .and(ofPrevious(message));
+    }
+
+    /** Returns what a response shows about the requests that were redirected to its own. */
+    public static Idempotency ofPrevious(Object outcome) {
+        Object response = unwrap(outcome);
+        return idempotency(
+                JDK_PREVIOUS.read(response) instanceof Optional<?> previous
+                        ? previous.orElse(null)
+                        : OK_PREVIOUS.read(response));
+    }
+
+    /** Returns whether an exception of Spring shows that a response has arrived, but its body cannot be converted. */
+    public static boolean isUnconvertibleBody(Throwable failure) {
+        return REST_MESSAGE.read(failure) instanceof String message
+                ? message.startsWith("Error while extracting response")
+                        || message.startsWith("Could not extract response")
+                : failure.getClass().getName().equals("org.springframework.core.codec.DecodingException");
+    }
+
+    /** Returns the object that frees the connection of a response; null if it holds none, or is no response. */
+    public static @Nullable AutoCloseable connection(Object result) {
+        if (!isReadable(result.getClass())) {
+            return null;
+        }
+        if (RELEASE_BODY.isOf(result.getClass())) {
+            return () -> TO_FUTURE.read(RELEASE_BODY.read(result));
+        }
+        Object holder = result instanceof AutoCloseable ? result : ERROR_BODY.read(result);
+        return (holder != null ? holder : BODY.read(result)) instanceof AutoCloseable resource ? resource : null;
+    }
+}

@@ -1,0 +1,34 @@
+package dev.reknit.runtime.client;
+
+import org.jspecify.annotations.Nullable;
+
+/** What an annotation, an argument, an outcome or a piece of code shows about its requests, from the weakest claim. */
+public enum Idempotency {
+    /** No request is visible. */
+    NO_REQUEST,
+    /** All requests are idempotent. */
+    IDEMPOTENT,
+    /** There may be a request whose method is not visible. */
+    UNKNOWN,
+    /** A request is not idempotent. */
+    NOT_IDEMPOTENT;
+
+    /** Classifies the name of an HTTP method by RFC 9110, section 9.2.2. Null or empty stands for no request. */
+    static Idempotency ofMethod(@Nullable Object name) {
+        return switch (name == null ? "" : name.toString()) {
+            case "" -> NO_REQUEST;
+            case "GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE" -> IDEMPOTENT;
+            default -> NOT_IDEMPOTENT;
+        };
+    }
+
+    /** Combines the claims about two requests that are both sent. */
+    public Idempotency and(Idempotency other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    /** Combines two views of the same call: one that shows the method resolves the other's {@link #UNKNOWN}. */
+    public Idempotency or(Idempotency other) {
+        return and(other) == UNKNOWN && (this == IDEMPOTENT || other == IDEMPOTENT) ? IDEMPOTENT : and(other);
+    }
+}

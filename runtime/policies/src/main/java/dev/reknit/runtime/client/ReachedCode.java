@@ -1,0 +1,323 @@
+package dev.reknit.runtime.client;
+
+import dev.reknit.runtime.client.ClassCode.Kind;
+import dev.reknit.runtime.client.ClassCode.Use;
+import java.io.IOException;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a method, and the methods of the application that it calls, show about their requests. A timeout shows no HTTP
+ * method, nor do many exceptions, so the code is the only witness. Calls whose target is not known make the result
+ * {@link Idempotency#UNKNOWN}. Class files are read when a policy first needs the answer, and the answer is kept.
+ * Immutable.
+ *
+ * @param idempotency what the code shows about its requests
+ * @param callbacks the abstract methods that it calls, whose code an argument may {@linkplain #with supply}
+ * @param staticFields the static fields that it reads, where clients may be
+ * @param configuresClient whether it sets how a client follows redirects
+ */
+public record ReachedCode(
+        Idempotency idempotency, List<Method> callbacks, List<Field> staticFields, boolean configuresClient) {
+    /** Code that cannot be read. */
+    public static final ReachedCode UNKNOWN = new ReachedCode(Idempotency.UNKNOWN, List.of(), List.of(), false);
+
+    /** Bounds the delay of the first retry. Code beyond it is unknown. */
+    private static final int MAX_METHODS = 500;
+
+    /** Anonymous classes, and the lambdas of Kotlin that are compiled to classes. */
+    private static final Pattern ANONYMOUS = Pattern.compile(".*\\$\\d+");
+
+    private static final Pattern OTHER_THREAD = Pattern.compile("java\\.lang\\.Thread#(<init>|start\\w*|of\\w+)|"
+            + "java\\.util\\.concurrent\\.\\w+#(\\w*Async|then\\w+|submit|execute|invoke\\w+|schedule\\w*|fork)|"
+            + "java\\.util\\.[\\w.]+#parallel\\w*|reactor\\.core\\..*|.*Executor#(execute|submit\\w*)");
+
+    private static final Pattern FUNCTION = Pattern.compile(
+            "java\\.util\\.function\\.\\w+|java\\.util\\.concurrent\\.Callable|java\\.lang\\.Runnable|kotlin\\.jvm\\.functions\\.\\w+");
+
+    private static final ClassValue<Map<Object, Object>> KNOWN = new ClassValue<>() {
+        @Override
+        protected Map<Object, Object> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
+
+    /** Looks up the {@code @Idempotent} value of a method; null if it has none. */
+    public interface Declarations extends Function<Method, @Nullable Boolean> {}
+
+    /** Examines the code of a method. */
+    public static ReachedCode of(Method method, Declarations declarations) {
+        return (ReachedCode) KNOWN.get(method.getDeclaringClass()).computeIfAbsent(method, any -> {
+            Walk walk = new Walk(method.getDeclaringClass(), declarations);
+            walk.begin(method);
+            return walk.finish();
+        });
+    }
+
+    /** Examines the code by which an object, which may be a lambda, implements the method of an interface. */
+    public static ReachedCode of(Object target, Method method, Declarations declarations) {
+        Class<?> type = target.getClass();
+        if (Proxy.isProxyClass(type)) {
+            return UNKNOWN;
+        }
+        if (type.isHidden() && Modifier.isAbstract(method.getModifiers())) {
+            return (ReachedCode) KNOWN.get(type).computeIfAbsent("lambda", any -> ofLambda(type, declarations));
+        }
+        try {
+            Class<?> written = type;
+            while (written.getName().contains("$$") && !written.isHidden() && written.getSuperclass() != null) {
+                written = written.getSuperclass(); // a container's proxy
+            }
+            return of(written.getMethod(method.getName(), method.getParameterTypes()), declarations);
+        } catch (NoSuchMethodException | LinkageError unreadable) {
+            return UNKNOWN;
+        }
+    }
+
+    /**
+     * A lambda's class does not name its code. The candidates are the lambdas of the enclosing class with the same
+     * interface and captured types, and they must agree.
+     */
+    private static ReachedCode ofLambda(Class<?> lambda, Declarations declarations) {
+        try {
+            Class<?> host = Class.forName(lambda.getName().split("\\$\\$Lambda", 2)[0], false, lambda.getClassLoader());
+            List<Class<?>> captured = Arrays.stream(lambda.getDeclaredFields())
+                    .filter(each -> !Modifier.isStatic(each.getModifiers()))
+                    .<Class<?>>map(Field::getType)
+                    .toList();
+            String factory =
+                    MethodType.methodType(lambda.getInterfaces()[0], captured).toMethodDescriptorString();
+            return ClassCode.of(host).values().stream()
+                    .flatMap(List::stream)
+                    .filter(each -> each.factory().equals(factory))
+                    .map(each -> {
+                        Walk walk = new Walk(host, declarations);
+                        walk.ahead.add(each);
+                        return walk.finish();
+                    })
+                    .reduce((one, other) -> one.join(
+                            other, one.idempotency == other.idempotency ? one.idempotency : Idempotency.UNKNOWN))
+                    .orElse(UNKNOWN);
+        } catch (IOException | ClassNotFoundException | LinkageError unreadable) {
+            return UNKNOWN;
+        }
+    }
+
+    /** Adds the code of the arguments that implement the callbacks. Any other callback may send any request. */
+    public ReachedCode with(@Nullable Object[] arguments, Declarations declarations) {
+        ReachedCode all = this;
+        for (Method callback : callbacks) {
+            List<ReachedCode> given = Arrays.stream(arguments)
+                    .filter(callback.getDeclaringClass()::isInstance)
+                    .map(each -> of(each, callback, declarations).with(new Object[0], declarations))
+                    .toList();
+            for (ReachedCode each : given.isEmpty() ? List.of(UNKNOWN) : given) {
+                all = all.join(each, all.idempotency.and(each.idempotency));
+            }
+        }
+        return all;
+    }
+
+    private ReachedCode join(ReachedCode other, Idempotency joint) {
+        return new ReachedCode(
+                joint,
+                Stream.concat(callbacks.stream(), other.callbacks.stream())
+                        .distinct()
+                        .toList(),
+                Stream.concat(staticFields.stream(), other.staticFields.stream())
+                        .distinct()
+                        .toList(),
+                configuresClient || other.configuresClient);
+    }
+
+    /**
+     * Finds a method that is declared not idempotent, and that another method may call on a thread which Reknit does
+     * not know: from a lambda that it passes to an executor, a stage or a publisher.
+     *
+     * @param lazy whether the method returns a publisher, so that even its direct calls may do their work elsewhere
+     * @return the name of the called method; empty if there is none
+     */
+    public static String nonIdempotentElsewhere(Method method, boolean lazy, Declarations declarations) {
+        return (String) KNOWN.get(method.getDeclaringClass()).computeIfAbsent(List.of(method), any -> {
+            Walk walk = new Walk(method.getDeclaringClass(), declarations);
+            walk.begin(method);
+            walk.keepOtherThreads(method.getName(), lazy);
+            walk.visitAll();
+            return walk.nonIdempotent;
+        });
+    }
+
+    /** A breadth-first walk through the application's methods. */
+    private static final class Walk {
+        private final Class<?> origin;
+        private final ApplicationPackages application;
+        private final Declarations declarations;
+        private final Map<Class<?>, Map<String, List<Use>>> classes = new HashMap<>();
+        private final Queue<Use> ahead = new ArrayDeque<>();
+        private final Set<Use> seen = new HashSet<>();
+        private final List<Use> ofLibraries = new ArrayList<>();
+        private final List<Method> callbacks = new ArrayList<>();
+        private final List<Field> staticFields = new ArrayList<>();
+        private Idempotency found = Idempotency.NO_REQUEST;
+        private String nonIdempotent = "";
+        private int methods;
+
+        Walk(Class<?> origin, Declarations declarations) {
+            this.origin = origin;
+            this.application = ApplicationPackages.of(origin);
+            this.declarations = declarations;
+        }
+
+        /** Weavers move the body to a method with another name. AspectJ's is reached only through a closure. */
+        void begin(Method method) {
+            String own = method.getName() + descriptor(method);
+            enter(
+                    origin,
+                    each -> each.equals(own)
+                            || each.equals("reknit$" + own)
+                            || each.equals("reknit$body$" + own)
+                            || each.startsWith(method.getName() + "_aroundBody"));
+        }
+
+        void keepOtherThreads(String name, boolean lazy) {
+            ahead.removeIf(
+                    each -> each.name().startsWith("reknit$") && each.name().endsWith(name));
+            if (!lazy) {
+                boolean leaves = ahead.stream()
+                        .anyMatch(each -> OTHER_THREAD
+                                .matcher(each.owner() + "#" + each.name())
+                                .matches());
+                ahead.removeIf(each -> !leaves || (each.kind() != Kind.LAMBDA && !isAnonymous(each)));
+            }
+        }
+
+        void visitAll() {
+            for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
+                try {
+                    if (seen.add(next)) {
+                        visit(next);
+                    }
+                } catch (ReflectiveOperationException | RuntimeException | LinkageError unreadable) {
+                    found = found.and(Idempotency.UNKNOWN);
+                }
+            }
+        }
+
+        ReachedCode finish() {
+            visitAll();
+            // A callback in a field is not the one in the arguments.
+            boolean held = callbacks.stream()
+                    .map(each -> each.getDeclaringClass().descriptorString())
+                    .anyMatch(type -> ofLibraries.stream()
+                            .anyMatch(each -> each.descriptor().equals(type)));
+            return new ReachedCode(
+                    found.and(held ? Idempotency.UNKNOWN : Idempotency.NO_REQUEST)
+                            .and(RequestMethods.ofUses(ofLibraries)),
+                    List.copyOf(callbacks),
+                    List.copyOf(staticFields),
+                    ofLibraries.stream().anyMatch(each -> each.name().equals("followRedirects")));
+        }
+
+        private void visit(Use use) throws ReflectiveOperationException {
+            boolean isField = use.kind() == Kind.FIELD || use.kind() == Kind.STATIC_FIELD;
+            Class<?> owner = (application.contain(use.owner())
+                                    || FUNCTION.matcher(use.owner()).matches())
+                            && use.kind() != Kind.FIELD
+                    ? Class.forName(use.owner(), false, origin.getClassLoader())
+                    : null;
+            if (owner == null || isField) {
+                ofLibraries.add(use);
+            }
+            if (owner == null || isOfRuntime(owner)) {
+                return;
+            }
+            if (isField) {
+                Stream.of(owner.getDeclaredFields())
+                        .filter(each -> each.getName().equals(use.name()) && each.trySetAccessible())
+                        .forEach(staticFields::add);
+            } else if (use.name().equals("<init>")) {
+                enter(owner, each -> isAnonymous(use) || each.equals(use.name() + use.descriptor()));
+            } else {
+                call(resolve(owner, use), use);
+            }
+        }
+
+        private void call(Method method, Use use) {
+            Class<?> owner = method.getDeclaringClass();
+            Boolean declared = method.getName().startsWith("reknit$") ? null : declarations.apply(method);
+            if (declared != null) {
+                found = found.and(declared ? Idempotency.IDEMPOTENT : Idempotency.NOT_IDEMPOTENT);
+                nonIdempotent = declared ? nonIdempotent : owner.getName() + "." + method.getName();
+            } else if (Modifier.isAbstract(method.getModifiers())
+                    && (application.contain(owner.getName())
+                            || FUNCTION.matcher(owner.getName()).matches())) {
+                Idempotency annotated = RequestMethods.ofAnnotations(method);
+                found = found.and(annotated);
+                if (annotated == Idempotency.NO_REQUEST) {
+                    callbacks.add(method);
+                }
+            } else if (!application.contain(owner.getName())) {
+                ofLibraries.add(new Use(Kind.CALL, owner.getName(), use.name(), use.descriptor(), ""));
+            } else {
+                String own = use.name() + use.descriptor();
+                enter(owner, each -> each.equals(own) || each.startsWith(use.name() + "_aroundBody"));
+            }
+        }
+
+        private void enter(Class<?> type, Predicate<String> selected) {
+            try {
+                if (++methods > MAX_METHODS) {
+                    throw new IOException("too many methods");
+                }
+                Map<String, List<Use>> code = classes.containsKey(type) ? classes.get(type) : ClassCode.of(type);
+                classes.put(type, code);
+                code.forEach((member, uses) -> ahead.addAll(selected.test(member) ? uses : List.of()));
+            } catch (IOException unreadable) {
+                found = found.and(Idempotency.UNKNOWN);
+            }
+        }
+
+        private static Method resolve(Class<?> owner, Use use) throws NoSuchMethodException {
+            return Stream.concat(
+                            Stream.<Class<?>>iterate(owner, each -> each != null, Class::getSuperclass)
+                                    .flatMap(each -> Stream.of(each.getDeclaredMethods())),
+                            Stream.of(owner.getMethods()))
+                    .filter(each -> each.getName().equals(use.name())
+                            && descriptor(each).equals(use.descriptor()))
+                    .findFirst()
+                    .orElseThrow(NoSuchMethodException::new);
+        }
+
+        private static boolean isAnonymous(Use use) {
+            return use.name().equals("<init>") && ANONYMOUS.matcher(use.owner()).matches();
+        }
+
+        private static boolean isOfRuntime(Class<?> type) {
+            return type.getName().startsWith("dev.reknit.")
+                    && type.getProtectionDomain() == ReachedCode.class.getProtectionDomain();
+        }
+
+        private static String descriptor(Method method) {
+            return MethodType.methodType(method.getReturnType(), method.getParameterTypes())
+                    .toMethodDescriptorString();
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package dev.reknit.runtime.client;
+
+import static dev.reknit.runtime.client.Idempotency.IDEMPOTENT;
+import static dev.reknit.runtime.client.Idempotency.NOT_IDEMPOTENT;
+import static dev.reknit.runtime.client.Idempotency.NO_REQUEST;
+import static dev.reknit.runtime.client.Idempotency.UNKNOWN;
+
+import dev.reknit.runtime.client.ClassCode.Kind;
+import dev.reknit.runtime.client.ClassCode.Use;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Knows by which annotations, calls and constants an application selects the HTTP method of each client. */
+public final class RequestMethods {
+    private static final String SPRING_METHOD = "org.springframework.http.HttpMethod";
+
+    private static final Getter METHOD = Getter.of(
+            "method",
+            "org.springframework.web.service.annotation.HttpExchange",
+            "org.springframework.web.bind.annotation.RequestMapping",
+            "retrofit2.http.HTTP");
+    private static final Getter REQUEST_LINE =
+            Getter.of("value", "feign.RequestLine", "jakarta.ws.rs.HttpMethod", "javax.ws.rs.HttpMethod");
+
+    private static final String VERBS = "get|head|options|trace|put|delete|post|patch";
+    private static final Pattern RETROFIT =
+            Pattern.compile("retrofit2\\.http\\.(" + VERBS.toUpperCase(Locale.ROOT) + ")");
+
+    /** Calls, as {@code owner#name}, that have the HTTP method in their name. */
+    private static final Pattern NAMED = Pattern.compile(String.join(
+            "|",
+            "java\\.net\\.http\\.HttpRequest\\$Builder#((?i:" + VERBS + "))",
+            "org\\.springframework\\.[\\w.]*(?:\\.RestClient|\\.WebClient|\\.RequestEntity)#(" + VERBS + ")",
+            "org\\.springframework\\.web\\.client\\.Rest(?:Template|Operations)#(" + VERBS + ")(?:For\\w+)?",
+            "okhttp3\\.Request\\$Builder#(" + VERBS + ")(?:\\$default)?",
+            "org\\.apache\\.hc\\.[\\w.]*(?:RequestBuilder|fluent\\.Request)#(" + VERBS + ")",
+            "org\\.apache\\.hc\\.client5\\.http\\.classic\\.methods\\.Http((?i:" + VERBS + "))#<init>"));
+
+    /** Calls, with their descriptors, that begin a request which is a GET unless a later call changes that. */
+    private static final Pattern GET_BY_DEFAULT = Pattern.compile(String.join(
+            "|",
+            "java\\.net\\.http\\.HttpRequest#newBuilder\\((Ljava/net/URI;)?\\).*",
+            "java\\.net\\.URL#open(Connection|Stream)\\(.*",
+            "okhttp3\\.Request\\$Builder#<init>\\(\\)V"));
+
+    /** The operations of AWS that only read. The SDK does not expose their HTTP methods. */
+    private static final Pattern AWS_READ =
+            Pattern.compile("software\\.amazon\\.awssdk\\.services\\.[\\w.]+Client#(get|head|list|describe)[A-Z]\\w*");
+
+    /** Calls that select a method at run time, or that run code which is not known. */
+    private static final Pattern HIDDEN = Pattern.compile(String.join(
+            "|",
+            "java\\.net\\.http\\.HttpRequest(#newBuilder|\\$Builder#(method|copy))",
+            "javax?\\.net\\.[\\w.]*URLConnection#(setRequestMethod|setDoOutput|getOutputStream)",
+            "org\\.springframework\\.http\\.HttpMethod#(valueOf|equals|matches)",
+            "okhttp3\\.Request(#newBuilder|#<init>|\\$Builder#(method|<init>))",
+            "org\\.apache\\.hc\\.[\\w.]*Request\\w*#(<init>|create|copy)",
+            "software\\.amazon\\.awssdk\\.services\\.[\\w.]+Client#\\w+",
+            "java\\.lang\\.reflect\\.Method#invoke"));
+
+    /** Spring's calls that take the method as an argument. */
+    private static final Pattern BY_ARGUMENT = Pattern.compile("org\\.springframework\\.[\\w.]*"
+            + "\\.((RestClient|WebClient|RequestEntity)#method|Rest(Template|Operations)#(exchange|execute))");
+
+    /** The descriptors of fields that hold a request, or its method, which other code has selected. */
+    private static final Pattern HELD = Pattern.compile("L(java/net/http|org/springframework|okhttp3|retrofit2|"
+            + "org/apache/hc)/(.*/)?(\\w*Request(Entity|Builder|\\$Builder)?|HttpMethod|Call|Http(Post|Patch)|"
+            + "\\w+Client\\$Request\\w+Spec);");
+
+    private RequestMethods() {}
+
+    /** Returns what the annotations and the arguments of a call show. */
+    public static Idempotency ofCall(Method method, List<@Nullable Object> arguments) {
+        Idempotency found = ofAnnotations(method);
+        for (Object each : arguments) {
+            found = found.and(HttpMessages.idempotency(each));
+        }
+        return found;
+    }
+
+    /**
+     * Returns what the annotations of a method show. On a method with code, such as that of a controller, they describe
+     * the request that it serves, so they cannot prove that the requests which it sends are idempotent.
+     */
+    static Idempotency ofAnnotations(Method method) {
+        Idempotency found = NO_REQUEST;
+        for (Annotation each : method.getAnnotations()) {
+            found = found.and(ofAnnotation(each));
+            for (Annotation meta : each.annotationType().getAnnotations()) {
+                found = found.and(ofAnnotation(meta));
+            }
+        }
+        boolean sends = Modifier.isAbstract(method.getModifiers());
+        return sends || (found == NOT_IDEMPOTENT && hasExchange(method)) ? found : NO_REQUEST;
+    }
+
+    private static boolean hasExchange(Method method) {
+        for (Annotation each : method.getAnnotations()) {
+            if (each.annotationType().getName().startsWith("org.springframework.web.service.")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Idempotency ofAnnotation(Annotation annotation) {
+        Matcher retrofit = RETROFIT.matcher(annotation.annotationType().getName());
+        if (retrofit.matches()) {
+            return Idempotency.ofMethod(retrofit.group(1));
+        }
+        if (REQUEST_LINE.read(annotation) instanceof String line) {
+            return Idempotency.ofMethod(line.strip().split(" ", 2)[0]);
+        }
+        return ofNames(METHOD.read(annotation));
+    }
+
+    private static Idempotency ofNames(@Nullable Object names) {
+        if (!(names instanceof Object[] all)) {
+            return Idempotency.ofMethod(names);
+        }
+        Idempotency found = NO_REQUEST;
+        for (Object each : all) {
+            found = found.and(Idempotency.ofMethod(each));
+        }
+        return found;
+    }
+
+    /** Returns what the calls of libraries, and the fields that some code reads, show. */
+    static Idempotency ofUses(Collection<Use> uses) {
+        Idempotency found = NO_REQUEST;
+        boolean needsConstant = false;
+        boolean hasConstant = false;
+        for (Use each : uses) {
+            boolean isField = each.kind() == Kind.FIELD || each.kind() == Kind.STATIC_FIELD;
+            if (isField && each.owner().equals(SPRING_METHOD)) {
+                found = found.and(Idempotency.ofMethod(each.name()));
+                hasConstant = true;
+            } else if (isField) {
+                found = found.and(HELD.matcher(each.descriptor()).matches() ? UNKNOWN : NO_REQUEST);
+            } else {
+                String call = each.owner() + "#" + each.name();
+                Idempotency ofCall = ofLibraryCall(call, each.descriptor());
+                found = found.and(ofCall);
+                needsConstant |= BY_ARGUMENT.matcher(call).matches();
+                hasConstant |= ofCall != NO_REQUEST && each.owner().endsWith(".RequestEntity");
+            }
+        }
+        return needsConstant && !hasConstant ? found.and(UNKNOWN) : found;
+    }
+
+    private static Idempotency ofLibraryCall(String call, String descriptor) {
+        Matcher named = NAMED.matcher(call);
+        if (named.matches()) {
+            int group = 1;
+            while (named.group(group) == null) {
+                group++;
+            }
+            return Idempotency.ofMethod(named.group(group).toUpperCase(Locale.ROOT));
+        }
+        if (GET_BY_DEFAULT.matcher(call + descriptor).matches()
+                || AWS_READ.matcher(call).matches()) {
+            return IDEMPOTENT;
+        }
+        return HIDDEN.matcher(call).matches() ? UNKNOWN : NO_REQUEST;
+    }
+}

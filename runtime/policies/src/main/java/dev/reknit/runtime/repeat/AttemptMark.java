@@ -1,0 +1,157 @@
+package dev.reknit.runtime.repeat;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the non-idempotent calls that have started within one attempt of a call, and that may have been executed.
+ *
+ * <p>Marks form a tree like the calls. A non-idempotent call increments all marks above it when it starts, and
+ * decrements them if it turns out that it was not executed. An enclosing call therefore knows of it even if it times
+ * out first, or sees another exception. The attempts of one call also share a total. If that exceeds an attempt's own
+ * count, a rival has started such a call: a hedge, or an abandoned attempt that went on after its retry began.
+ *
+ * <p>A mark belongs to the thread whose {@link MarkStack} has it, which reuses it, until it is {@linkplain #share
+ * shared}. From then on it is guarded by the mark of its call's first attempt.
+ */
+public final class AttemptMark {
+    private static volatile boolean used;
+
+    /** The mark of the call's first attempt, which has the fields of the whole call. */
+    private final AttemptMark first;
+
+    private @Nullable AttemptMark parent;
+    private boolean shared;
+    private long count;
+
+    private long total;
+    private String latest = "";
+    private boolean repeated;
+    private boolean ended;
+
+    /** Restores the thread's previous mark. */
+    public interface Binding extends AutoCloseable {
+        /** Changes nothing. */
+        Binding NONE = () -> {};
+
+        @Override
+        void close();
+    }
+
+    AttemptMark() {
+        first = this;
+    }
+
+    private AttemptMark(AttemptMark first) {
+        this.first = first;
+        this.parent = first.parent;
+        this.shared = true;
+    }
+
+    /** Returns whether the process has a method that sets marks. Until then, successful calls skip them. */
+    public static boolean isUsed() {
+        return used;
+    }
+
+    /** Makes calls that begin from now on keep a mark. */
+    public static void use() {
+        used = true;
+    }
+
+    /** Returns the mark of the attempt that this thread is in, for use by other threads. */
+    public static AttemptMark current() {
+        return MarkStack.ofThread().top().share();
+    }
+
+    /** Makes this the mark of the current thread until the result is closed, on the same thread. */
+    public Binding bind() {
+        return MarkStack.ofThread().bind(this);
+    }
+
+    /** Prepares an unshared mark for another call. */
+    AttemptMark reset(AttemptMark enclosing) {
+        parent = enclosing;
+        count = 0;
+        total = 0;
+        return this;
+    }
+
+    boolean isShared() {
+        return shared;
+    }
+
+    /** Skips finished calls on the way up, so that a loop of callbacks does not build an endless chain. */
+    AttemptMark share() {
+        for (AttemptMark each = this; each != null && !each.shared; each = each.parent) {
+            each.shared = true;
+            while (each.parent != null && each.parent.isObsolete()) {
+                each.parent = each.parent.parent;
+            }
+        }
+        return this;
+    }
+
+    /** A stale read only delays the skipping. */
+    private boolean isObsolete() {
+        return first.ended && !first.repeated && parent != null;
+    }
+
+    /** Returns the mark for another attempt of the same call. */
+    AttemptMark nextAttempt() {
+        first.repeated = true;
+        return new AttemptMark(first);
+    }
+
+    void end() {
+        first.ended = true;
+    }
+
+    /** Returns a mark with the same counts, and optionally makes it the parent of this one. */
+    AttemptMark copy(boolean asParent) {
+        AttemptMark copy = new AttemptMark();
+        synchronized (first) {
+            copy.count = count;
+            copy.total = count;
+            copy.latest = first.latest;
+            copy.parent = asParent ? null : this;
+            copy.shared = true;
+            parent = asParent ? copy : parent;
+        }
+        return copy;
+    }
+
+    /** Returns the name of a call that has started in any attempt and may have been executed; null for none. */
+    @Nullable
+    String executed() {
+        synchronized (first) {
+            return first.total > 0 ? first.latest : null;
+        }
+    }
+
+    /**
+     * Changes the count of this mark and of all above it.
+     *
+     * @return whether another attempt of one of their calls has a count too
+     */
+    boolean add(int change, String call) {
+        boolean rival = false;
+        for (AttemptMark each = this; each != null; ) {
+            if (each.shared) {
+                synchronized (each.first) {
+                    rival |= each.addOwn(change, call);
+                    each = each.parent;
+                }
+            } else {
+                rival |= each.addOwn(change, call);
+                each = each.parent;
+            }
+        }
+        return rival;
+    }
+
+    private boolean addOwn(int change, String call) {
+        count += change;
+        first.total += change;
+        first.latest = change > 0 ? call : first.latest;
+        return first.total > count;
+    }
+}
