@@ -5,6 +5,8 @@ import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.StackReserve;
+import dev.reknit.runtime.repeat.AttemptMark;
+import dev.reknit.runtime.repeat.FirstAttempts;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -129,7 +131,7 @@ public final class Gate {
     }
 
     private static boolean hasDetour(Way found) {
-        return found.detours() || found.counts();
+        return found.detours() || found.counts() || found.firstAttempts() != null;
     }
 
     /**
@@ -152,7 +154,11 @@ public final class Gate {
         if (known.detours()) {
             throw Detour.TAKEN;
         }
-        return known.counts() ? known : null;
+        FirstAttempts marked = known.firstAttempts();
+        if (marked != null && !marked.enter()) {
+            throw Detour.TAKEN;
+        }
+        return marked != null || known.counts() ? known : null;
     }
 
     /**
@@ -173,6 +179,7 @@ public final class Gate {
         return declaredQuiet
                 && ways == null
                 && bypass == null
+                && !AttemptMark.isUsed()
                 && !Environment.system().metrics().countsSuccesses()
                 && !Environment.system().isFollowed()
                 && Environment.system().configuration().isEmpty(loader);

@@ -1,5 +1,8 @@
 package dev.reknit.runtime;
 
+import dev.reknit.Hedge;
+import dev.reknit.Redundant;
+import dev.reknit.Retry;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.view.PolicyView;
 import java.lang.annotation.Annotation;
@@ -17,6 +20,8 @@ final class Plan {
     private final Supplier<List<PolicyView>> views;
     private final List<Admission> admissions = new ArrayList<>();
 
+    private final boolean encloses;
+
     /** For each policy the slot of its admission; -1 if it has none. */
     private final int[] slots;
 
@@ -29,6 +34,8 @@ final class Plan {
         this.policies = List.copyOf(policies);
         this.views = views;
         this.classification = classification;
+        this.encloses = !classification.isDeclaredIdempotent()
+                && (has(Retry.class) || has(Hedge.class) || has(Redundant.class));
         this.slots = new int[policies.size()];
         for (int i = 0; i < slots.length; i++) {
             Admission admission = policies.get(i).admission();
@@ -106,6 +113,11 @@ final class Plan {
     boolean callsAgain(int policy) {
         String name = policies.get(policy).name();
         return name.equals("Retry") || name.equals("Redundant") || name.equals("Fallback");
+    }
+
+    /** Returns whether a policy repeats calls, unless a non-idempotent call within them forbids that. */
+    boolean encloses() {
+        return encloses;
     }
 
     /** Whether it has the policy of an annotation. */

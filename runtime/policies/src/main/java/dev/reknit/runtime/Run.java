@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.FaultToleranceException;
+import dev.reknit.RefusedCallException;
 import dev.reknit.Verdict;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.event.Event;
@@ -9,6 +10,7 @@ import dev.reknit.runtime.event.Event.AttemptEnded;
 import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -66,6 +68,11 @@ public final class Run {
     /** Null unless calls are traced. */
     private final @Nullable CallTrace trace;
 
+    private final Repeats repeats;
+
+    /** Ends the attempt that the woven method makes on the caller's thread. */
+    private AttemptMark.Binding marked = AttemptMark.Binding.NONE;
+
     private final CallMemory memory;
     private final Object generation = Host.generation();
 
@@ -115,6 +122,7 @@ public final class Run {
         this.trace = way.plan().isEmpty() || method instanceof PooledMethod
                 ? null
                 : CallTrace.begin(environment, method.site());
+        this.repeats = new Repeats(this, way, !way.detours() && (tickets != null || !(method instanceof PooledMethod)));
         this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
     }
@@ -180,6 +188,7 @@ public final class Run {
 
     /** The first attempt is about to be made, and there may be others. */
     void prepare() {
+        repeats.detoured();
         if (method.readsOnce()) {
             inputs = Inputs.of(method.method().getParameterTypes(), arguments, body == null && method.hasBody());
             arguments = inputs.given();
@@ -236,16 +245,18 @@ public final class Run {
     /** Returns the classification of the current outcome. */
     public Verdict verdict() {
         if (verdict == null) {
-            verdict = failure == null
-                    ? classification().verdict(self, value, null)
-                    : classification().ofAttempt(self, failure, method.method().getDeclaringClass(), arguments);
+            verdict = classification().verdict(self, value, failure);
         }
         return verdict;
     }
 
-    /** Returns whether the idempotency of this call permits another attempt under a condition. */
+    /** Returns whether the idempotency of this call permits another attempt under a condition; logs if not. */
     public boolean permits(Repeat condition) {
-        return classification().permits(condition, method.method(), arguments);
+        return repeats.permits(condition, null, failure != null ? failure : value);
+    }
+
+    Repeats repeats() {
+        return repeats;
     }
 
     /**
@@ -379,6 +390,8 @@ public final class Run {
 
     /** An attempt has ended, with the outcome that this has. */
     void attemptEnds() {
+        marked.close();
+        marked = AttemptMark.Binding.NONE;
         Followed latest = followed;
         boolean ends = attempting;
         attempting = false;
@@ -428,14 +441,7 @@ public final class Run {
     /** The call is over: the outcome is the caller's. */
     void end() {
         over = true;
-        if (failure != null && classification() != Classification.DEFAULT) {
-            Repeat condition = verdict().repeat() == Repeat.NEVER
-                    ? Repeat.IF_IDEMPOTENT
-                    : verdict().repeat();
-            if (!permits(condition)) {
-                classification().markInDoubt(self, failure);
-            }
-        }
+        repeats.end();
         closeDiscarded();
         if (trace != null && !counted) {
             trace.ended(failure, fallback);
@@ -462,10 +468,19 @@ public final class Run {
     /** How the next attempt is made; null if the woven method is to run its body. */
     @Nullable
     Invoker attempt() {
-        Invoker plain = alternate == null ? this::body : alternate;
+        Invoker plain = repeats.marking(alternate == null ? this::body : alternate);
         Invoker attempt = layers.within(plain);
-        boolean asGiven = inputs == null || !inputs.isReplaced();
-        return attempt == plain && alternate == null && asGiven ? null : attempt;
+        if (attempt != plain || alternate != null || (inputs != null && inputs.isReplaced())) {
+            return attempt;
+        }
+        try {
+            marked = repeats.beginAttempt();
+            return null;
+        } catch (RefusedCallException rival) {
+            return (target, given) -> {
+                throw rival;
+            };
+        }
     }
 
     /** Has the work of results begin in a way of its own. */
@@ -496,7 +511,10 @@ public final class Run {
      */
     public @Nullable Object staged(@Nullable Object result) {
         attemptOrigin = DependentStage.origin(result);
-        Object stage = FutureStage.of(staging.apply(keepingLateValue(result)), environment);
+        Object stage;
+        try (AttemptMark.Binding ignored = repeats.continueMemberAttempt()) {
+            stage = FutureStage.of(staging.apply(keepingLateValue(result)), environment);
+        }
         if (callersStage != null && stage instanceof FutureStage future) {
             callersStage.watches(future);
         }
@@ -550,7 +568,9 @@ public final class Run {
      */
     public @Nullable Object again() throws Throwable {
         Invoker plain = alternate == null ? this::body : alternate;
-        return staged(layers.within(plain).invoke(self, arguments));
+        try (AttemptMark.Binding ignored = repeats.beginAttempt()) {
+            return staged(layers.within(plain).invoke(self, arguments));
+        }
     }
 
     private @Nullable Object body(@Nullable Object target, @Nullable Object[] given) throws Throwable {

@@ -278,14 +278,14 @@ class ArchitectureTest {
     /** By package of the runtime, the others that it uses; the root is "". */
     private static Map<String, Set<String>> arrowsOfTheRuntime() {
         Map<String, Set<String>> arrows = new TreeMap<>();
-        for (String each : List.of("event", "input", "internal", "metrics", "time")) {
+        for (String each : List.of("client", "event", "input", "internal", "metrics", "repeat", "time")) {
             arrows.put(each, Set.of());
         }
         arrows.put("context", Set.of("event"));
         arrows.put("view", Set.of("time"));
         arrows.put("config", Set.of("event", "time", "view"));
-        arrows.put("", Set.of("config", "context", "event", "input", "metrics", "time", "view"));
-        arrows.put("classify", Set.of("", "time"));
+        arrows.put("", Set.of("client", "config", "context", "event", "input", "metrics", "repeat", "time", "view"));
+        arrows.put("classify", Set.of("", "client", "time"));
         arrows.put("budget", Set.of("", "event", "metrics", "time"));
         arrows.put("scope", Set.of("", "event"));
         for (String each : POLICIES) {
@@ -294,7 +294,7 @@ class ArchitectureTest {
         arrows.put("reliability", Set.of("", "metrics", "time", "view"));
         arrows.put(
                 "redundancy",
-                Set.of("", "budget", "config", "event", "input", "metrics", "reliability", "time", "view"));
+                Set.of("", "budget", "config", "event", "input", "metrics", "reliability", "repeat", "time", "view"));
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state", Set.of("", "event", "time"));

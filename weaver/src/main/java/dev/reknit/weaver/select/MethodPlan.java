@@ -25,7 +25,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         return has(PolicyAnnotation.Tier.ATTEMPTS) || forbidsRepeats();
     }
 
-    /** Returns whether the method is declared not idempotent, which enclosing retries learn from its failures. */
+    /** Returns whether the method is declared not idempotent, which enclosing retries learn when it starts. */
     boolean forbidsRepeats() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
         return declared != null
@@ -71,7 +71,15 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
                 slots++;
             }
         }
-        return Math.min(deferred || readsOnce ? Math.max(slots, 1) : slots, Way.SLOTS);
+        return Math.min(deferred || readsOnce || mayMarkCallers() ? Math.max(slots, 1) : slots, Way.SLOTS);
+    }
+
+    /** Returns whether a call may have to mark the enclosing calls, so that they do not repeat it. */
+    private boolean mayMarkCallers() {
+        Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
+        return declared == null
+                ? applied(PolicyAnnotation.CLASSIFY) != null
+                : Boolean.FALSE.equals(declared.values().written().values().get("value"));
     }
 
     /** Whether a policy has something to do about calls that succeed at once. */
