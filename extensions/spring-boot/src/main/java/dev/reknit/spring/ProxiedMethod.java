@@ -70,6 +70,12 @@ final class ProxiedMethod {
             return !perAttempt.isEmpty();
         }
 
+        boolean isReactive() {
+            return isTransactional()
+                    && method.deferred() != null
+                    && method.method().getReturnType().getName().startsWith("reactor.core.");
+        }
+
         /** Returns whether an attempt that is to be rolled back has run in a transaction that it did not begin. */
         boolean hasFailedInCallersTransaction() {
             return failedInCallers;
@@ -98,10 +104,18 @@ final class ProxiedMethod {
             }
             try {
                 Object result = AdviceChain.run(invocation, advice);
+                if (isReactive()) {
+                    return ReactiveAttempts.watch(result, this::failedInReactiveTransaction);
+                }
                 return awaited ? Stages.await(result) : result;
             } catch (Throwable failure) {
                 throw attempt.unguarded ? new UnguardedFailure(failure) : failure;
             }
+        }
+
+        private void failedInReactiveTransaction(Throwable failure) {
+            failedInCallers = TransactionalAttempt.joinsAndRollsBack(
+                    perAttempt.get(0), invocation, TransactionalAttempt.isRepeated(method::annotation), failure);
         }
 
         /** Tracks whether a failure is the method's own. Those of aspects and stubs are not for its policies. */

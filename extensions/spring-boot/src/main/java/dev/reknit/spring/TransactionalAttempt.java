@@ -10,6 +10,7 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Stages;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.NoTransactionException;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
@@ -39,6 +41,11 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 record TransactionalAttempt(
         GuardedMethod method, Object transactions, Runnable failedInCallers, Runnable failedOutsideDatabase)
         implements MethodInterceptor {
+    static final Set<Integer> JOINING = Set.of(
+            TransactionDefinition.PROPAGATION_REQUIRED,
+            TransactionDefinition.PROPAGATION_SUPPORTS,
+            TransactionDefinition.PROPAGATION_MANDATORY);
+
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Object result;
@@ -80,6 +87,14 @@ record TransactionalAttempt(
     /** Returns whether a method with the given annotations makes further attempts. */
     static boolean isRepeated(Function<Class<? extends Annotation>, @Nullable Annotation> annotations) {
         return Stream.of(Retry.class, Redundant.class, Hedge.class).anyMatch(each -> annotations.apply(each) != null);
+    }
+
+    /** Returns whether a call through this advice would join a transaction, and its failure roll that back. */
+    static boolean joinsAndRollsBack(Object transactions, MethodInvocation call, boolean repeated, Throwable failure) {
+        TransactionAttribute attribute = attribute(transactions, call.getMethod(), AdviceChain.targetClass(call));
+        return attribute != null
+                && JOINING.contains(attribute.getPropagationBehavior())
+                && rollsBack(attribute, repeated, failure);
     }
 
     /** Applies the rollback rules. If attempts are repeated, only {@code noRollbackFor} exempts a failure. */

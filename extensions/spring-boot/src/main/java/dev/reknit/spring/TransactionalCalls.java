@@ -6,6 +6,7 @@ import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.SuspendFunction;
 import dev.reknit.runtime.internal.ContainerTransactions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -14,7 +15,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -38,10 +38,6 @@ import org.springframework.util.ReflectionUtils;
  * called on {@code this} outside of any transaction gets those that the proxy would begin. Needs {@code spring-tx}.
  */
 final class TransactionalCalls implements ContainerTransactions {
-    private static final Set<Integer> JOINING = Set.of(
-            TransactionDefinition.PROPAGATION_REQUIRED,
-            TransactionDefinition.PROPAGATION_SUPPORTS,
-            TransactionDefinition.PROPAGATION_MANDATORY);
     private static final Set<Integer> BEGINNING = Set.of(
             TransactionDefinition.PROPAGATION_REQUIRED,
             TransactionDefinition.PROPAGATION_REQUIRES_NEW,
@@ -148,22 +144,23 @@ final class TransactionalCalls implements ContainerTransactions {
         }
         Declared declared = Declared.of(method);
         int propagation = attribute.getPropagationBehavior();
-        if (!declared.isGuarded() || !(JOINING.contains(propagation) || BEGINNING.contains(propagation))) {
+        if (!declared.isGuarded()
+                || !(TransactionalAttempt.JOINING.contains(propagation) || BEGINNING.contains(propagation))) {
             return;
         }
         boolean repeated = TransactionalAttempt.isRepeated(declared::annotation);
         boolean own = perAttempt && declared.isWoven();
-        boolean begins = own && repeated && BEGINNING.contains(propagation) && isBlockingCall(method, declared);
+        boolean begins = own && repeated && BEGINNING.contains(propagation) && canBegin(method, declared);
         methods.putIfAbsent(
                 new MethodClassKey(method, type),
                 new Transactional(advice, attribute, repeated, own, begins ? new ProxiedMethod(method, false) : null));
     }
 
     /** {@link StepTransactions} begins the transactions of steps. */
-    private static boolean isBlockingCall(Method method, Declared declared) {
+    private static boolean canBegin(Method method, Declared declared) {
         GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
         return guarded.hasBody()
-                && !guarded.returnsLater()
+                && !SuspendFunction.isSuspend(method)
                 && declared.annotation(Step.class) == null
                 && declared.annotation(Workflow.class) == null;
     }
@@ -196,25 +193,25 @@ final class TransactionalCalls implements ContainerTransactions {
 
     @Override
     public @Nullable Predicate<Throwable> joinedBy(@Nullable Object self, Method method, @Nullable Object call) {
-        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            return null;
-        }
-        if (call instanceof ProxiedMethod.Call proxied && proxied.isTransactional()) {
+        boolean active = TransactionSynchronizationManager.isActualTransactionActive();
+        if (call instanceof ProxiedMethod.Call proxied
+                && proxied.isTransactional()
+                && (active || proxied.isReactive())) {
             return failure -> proxied.hasFailedInCallersTransaction() && passOn(method, failure);
         }
+        if (!active) {
+            return null;
+        }
         Predicate<Throwable> rollsBack =
-                call instanceof GuardedInvocation.Call client ? ofClient(client, method) : ofWoven(self, method);
+                call instanceof GuardedInvocation.Call client ? ofClient(client) : ofWoven(self, method);
         return failure -> isFromFailedAttempt(failure) || (rollsBack.test(failure) && passOn(method, failure));
     }
 
     /** The policies of a generated client, such as a repository, surround its transactional advice. */
-    private static Predicate<Throwable> ofClient(GuardedInvocation.Call call, Method method) {
-        Optional<TransactionAttribute> joining = call.advice().stream()
-                .filter(TransactionInterceptor.class::isInstance)
-                .map(each -> TransactionalAttempt.attribute(each, method, AdviceChain.targetClass(call.invocation())))
-                .filter(each -> each != null && JOINING.contains(each.getPropagationBehavior()))
-                .findFirst();
-        return failure -> joining.isPresent() && joining.get().rollbackOn(failure);
+    private static Predicate<Throwable> ofClient(GuardedInvocation.Call call) {
+        return failure -> call.advice().stream()
+                .anyMatch(each -> each instanceof TransactionInterceptor
+                        && TransactionalAttempt.joinsAndRollsBack(each, call.invocation(), false, failure));
     }
 
     /** Woven policies run in the current transaction whatever the propagation is, because no proxy is inside them. */

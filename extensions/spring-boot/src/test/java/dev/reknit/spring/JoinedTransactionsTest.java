@@ -16,21 +16,27 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.util.AopTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Guarded transactional methods that are called inside a transaction, or past their proxy. */
@@ -43,7 +49,21 @@ class JoinedTransactionsTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableTransactionManagement(proxyTargetClass = true)
-    static class Transactions {}
+    static class Transactions {
+        /** Built as Spring Data builds a repository: a proxy with its own transactional advice, and no target. */
+        @Bean
+        Repository repository(TransactionManager manager) {
+            ProxyFactory factory = new ProxyFactory(
+                    Repository.class, new TransactionInterceptor(manager, new MatchAlwaysTransactionAttributeSource()));
+            factory.addAdvice((MethodInterceptor) call -> ((Callable<?>) call.getArguments()[0]).call());
+            return (Repository) factory.getProxy();
+        }
+    }
+
+    interface Repository {
+        @Retry(jitter = 0)
+        String save(Callable<String> work) throws Exception;
+    }
 
     static class Ledger {
         @Transactional
@@ -260,6 +280,18 @@ class JoinedTransactionsTest {
     @Test
     void onThisWithoutTransaction_hasOneForEachAttempt() throws Exception {
         assertThat(ledger(true).post(conflictsOnce())).isEqualTo("booked");
+        assertOutcome(2, 1);
+    }
+
+    @Test
+    void stageOnThisWithoutTransaction_hasOneForEachAttempt() {
+        assertThat(ledger(true).staged(conflictsOnce()).join()).isEqualTo("booked");
+        assertOutcome(2, 1);
+    }
+
+    @Test
+    void generatedClient_passesTheFailureOn() throws Exception {
+        proxy.post(() -> context.getBean(Repository.class).save(conflictsOnce()));
         assertOutcome(2, 1);
     }
 

@@ -3,7 +3,10 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
 import dev.reknit.Bulkhead;
 import dev.reknit.Fallback;
@@ -173,6 +176,15 @@ class OtherAdviceTest {
         verify(spied).book(work);
         assertThatThrownBy(() -> verify(spied).book(null)).isInstanceOf(AssertionError.class);
         assertThat(Rows.take(jdbc)).isOne();
+    }
+
+    @Test
+    @SuppressWarnings("unchecked")
+    void spyWithAMockedCollaborator_isRetried() throws Exception {
+        Callable<String> server = mock(Callable.class);
+        when(server.call()).thenThrow(new IOException("busy")).thenReturn("ok");
+        assertThat(spied.book(server)).isEqualTo("ok");
+        verify(server, times(2)).call();
     }
 
     @Test
