@@ -23,7 +23,9 @@ import java.time.temporal.ChronoUnit;
  * <p>An attempt of a method that returns {@link java.util.concurrent.CompletionStage} or
  * {@link java.util.concurrent.CompletableFuture} holds its permit until the stage completes. While no permit is free,
  * it waits in the queue and no thread is blocked; cancelling the returned future removes it. Queued attempts start in
- * order of arrival, on a scheduler thread. An abandoned attempt keeps its permit until it finishes.
+ * order of arrival, on a scheduler thread. An attempt that timed out or was cancelled keeps its permit until its thread
+ * has finished or its stage completes. A plain {@code CompletableFuture} without dependents is therefore not cancelled:
+ * that would complete it without stopping its work.
  *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic, each with
  * its own permits. A method annotation replaces the class annotation. Subclasses and implementations inherit it for the
@@ -57,9 +59,9 @@ public @interface Bulkhead {
     ChronoUnit maxWaitUnit() default ChronoUnit.MILLIS;
 
     /**
-     * Whether the limit adapts to latency: it is the highest concurrency at which attempts are not notably slower than
-     * without load, up to {@link #value()}. Each attempt reads the clock twice. Every 30 seconds the limit drops
-     * briefly, to measure the latency without load.
+     * Whether the limit adapts to latency: it stays at {@link #value()} until latency rises, and is then the highest
+     * concurrency at which attempts are not notably slower than without load. While latency is raised, the limit drops
+     * briefly every 30 seconds, to measure the latency without load. Each attempt reads the clock twice.
      */
     boolean adaptive() default false;
 

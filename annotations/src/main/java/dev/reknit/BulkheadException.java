@@ -1,8 +1,8 @@
 package dev.reknit;
 
 /**
- * Thrown when a {@link Bulkhead} has no free permit, and its queue is full or the wait timed out. The method was not
- * called. {@link Retry} retries it like any other exception.
+ * Thrown when a {@link Bulkhead} has no free permit, and its queue is full or the wait timed out; or when an attempt
+ * that needs another thread gets none. The method was not called. {@link Retry} retries it like any other exception.
  */
 public final class BulkheadException extends FaultToleranceException {
     private static final long serialVersionUID = 1;

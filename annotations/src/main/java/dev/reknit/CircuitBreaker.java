@@ -28,7 +28,8 @@ import java.time.temporal.ChronoUnit;
  *
  * <p>A method that returns {@link java.util.concurrent.CompletionStage} or
  * {@link java.util.concurrent.CompletableFuture} is recorded when the stage completes; a rejection is a stage that has
- * failed. A cancelled call is not counted.
+ * failed. A cancelled call is not counted. Nor is an attempt that never reached the callee for a local reason, such as
+ * a rejection by a {@link RateLimit} or a {@link Bulkhead}.
  *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic, each with
  * its own breaker unless {@link #scope()} specifies otherwise. A method annotation replaces the class annotation.
@@ -42,7 +43,10 @@ import java.time.temporal.ChronoUnit;
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface CircuitBreaker {
 
-    /** The exceptions that count as failures, including subclasses; any other outcome is a success. */
+    /**
+     * The exceptions that count as failures, including subclasses; any other outcome is a success. A local rejection,
+     * such as {@link BulkheadException}, counts only if its own class is listed.
+     */
     Class<? extends Throwable>[] failOn() default {Throwable.class};
 
     /** The exceptions that count as successes, including subclasses; takes precedence over {@link #failOn()}. */
@@ -56,8 +60,7 @@ public @interface CircuitBreaker {
     ChronoUnit delayUnit() default ChronoUnit.MILLIS;
 
     /**
-     * The minimum number of outcomes before the breaker can open; 1 to 1,000,000. With {@link BreakerWindow#COUNT},
-     * also the size of the window.
+     * The size of a {@link BreakerWindow#COUNT} window, and the default of {@link #minimumCalls()}; 1 to 1,000,000.
      */
     int requestVolumeThreshold() default 20;
 
@@ -112,4 +115,24 @@ public @interface CircuitBreaker {
 
     /** Selects the calls that share one breaker. */
     BreakerScope scope() default BreakerScope.METHOD;
+
+    /**
+     * The number of outcomes that the window needs before the breaker can open; at most 1,000,000, and 0 for
+     * {@link #requestVolumeThreshold()}. A full {@link BreakerWindow#COUNT} window is always enough. Example:
+     * {@code requestVolumeThreshold = 100, minimumCalls = 10}.
+     */
+    int minimumCalls() default 0;
+
+    /**
+     * The multiplier of the open time after each failed trial; 1 or more. Once the breaker has closed, the open time is
+     * {@link #delay()} again. Example: {@code delay = 1000, delayFactor = 2} stays open for 1, 2, 4 and 8 seconds.
+     */
+    double delayFactor() default 1;
+
+    /**
+     * The longest open time that {@link #delayFactor()} grows to, in {@link #delayUnit()}; at least {@link #delay()}, or
+     * 0 for ten times that.
+     */
+    @InUnit("delayUnit")
+    long maxDelay() default 0;
 }

@@ -1,6 +1,7 @@
 package dev.reknit;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call was rejected because its {@link CircuitBreaker} is open, or half-open with all trials under way. The method
@@ -15,6 +16,7 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
     private final String breaker;
     private final BreakerState state;
     private final Duration untilHalfOpen;
+    private final transient @Nullable Throwable lastFailure;
 
     /**
      * Creates the exception.
@@ -24,7 +26,27 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
      * @param untilHalfOpen how long calls will still be rejected at least; zero if that is not known
      */
     public CircuitBreakerOpenException(String breaker, BreakerState state, Duration untilHalfOpen) {
-        super("CircuitBreaker", message(breaker, state, untilHalfOpen), null);
+        this(breaker, state, untilHalfOpen, null, "");
+    }
+
+    /**
+     * Creates the exception with the last failure that the breaker has recorded.
+     *
+     * @param lastFailure null if none is known
+     * @param description the text for that failure in the message; empty for none
+     */
+    public CircuitBreakerOpenException(
+            String breaker,
+            BreakerState state,
+            Duration untilHalfOpen,
+            @Nullable Throwable lastFailure,
+            String description) {
+        super(
+                "CircuitBreaker",
+                message(breaker, state, untilHalfOpen)
+                        + (description.isEmpty() ? "" : "; the last failure was " + description),
+                null);
+        this.lastFailure = lastFailure;
         this.breaker = breaker;
         this.state = state;
         this.untilHalfOpen = untilHalfOpen;
@@ -55,5 +77,15 @@ public final class CircuitBreakerOpenException extends FaultToleranceException {
     /** Returns the minimum time for which calls are still rejected; zero unless {@code OPEN}. */
     public Duration untilHalfOpen() {
         return untilHalfOpen;
+    }
+
+    /**
+     * Returns the last failure that the breaker has recorded. It belongs to an earlier call, and is not the
+     * {@linkplain #getCause() cause}, so that handlers of causes do not take it for the outcome of this one.
+     *
+     * @return null if the breaker was forced open or has seen only slow calls, and after deserialization
+     */
+    public @Nullable Throwable lastFailure() {
+        return lastFailure;
     }
 }

@@ -7,6 +7,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.Executor;
 
 /**
  * Starts a second attempt when the first is slow. The first result wins, and the other attempt is cancelled. Both may
@@ -18,7 +19,8 @@ import java.time.temporal.ChronoUnit;
  * }</pre>
  *
  * <p>For a blocking method, the first attempt runs on the caller's thread and the second on a daemon thread. If the
- * second is faster, the first is interrupted, and the call returns once it has stopped. For a method that returns a
+ * second is faster, the first is interrupted, and the call returns once it has stopped; {@link #mode()}
+ * can leave it behind instead. For a method that returns a
  * stage or a future, the slower stage is cancelled. If one attempt fails while the other is running, the other decides
  * the outcome; otherwise the failure ends the call.
  *
@@ -60,4 +62,19 @@ public @interface Hedge {
 
     /** The number of retries and hedges per second that the budget permits regardless of traffic; 0 or more. */
     double budgetFloor() default 10;
+
+    /**
+     * How the slower attempt of a blocking method ends. With {@link TimeoutMode#INTERRUPT}, the first attempt runs on the
+     * caller's thread. With the other modes, both run on other threads, and the call returns with the first result. Use
+     * {@link TimeoutMode#ABANDON} for clients whose reads ignore interrupts. {@link TimeoutMode#DETACH} neither
+     * interrupts the slower attempt nor cancels its stage.
+     */
+    TimeoutMode mode() default TimeoutMode.INTERRUPT;
+
+    /**
+     * The executor for attempts that leave the caller's thread: a bean of this class, or else one instance that Reknit
+     * creates by the constructor without parameters. The default stands for Reknit's own threads. If the executor
+     * rejects the second attempt, the first goes on alone.
+     */
+    Class<? extends Executor> executor() default Executor.class;
 }

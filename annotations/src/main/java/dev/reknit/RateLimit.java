@@ -93,4 +93,24 @@ public @interface RateLimit {
 
     /** The behaviour of a {@link #shared()} limit while its back end is down. */
     OnOutage onOutage() default OnOutage.LOCAL;
+
+    /**
+     * The permits that each call takes; 1 to {@link #value()}. Methods that share a {@link #name()} can have different
+     * weights. Example: {@code permits = 5} for a search that costs as much as five lookups.
+     */
+    int permits() default 1;
+
+    /**
+     * The index, from 0, of a parameter that multiplies {@link #permits()}; -1 for none. It is an {@code int} or
+     * {@code long}, boxed or not, or an array, collection or map, whose size counts. Null and values below 1 count as 1.
+     * A call that needs more permits than {@link #value()} throws {@link RefusedCallException}. Each call allocates.
+     */
+    int permitsParameter() default -1;
+
+    /**
+     * Whether a delay that the callee asks for pauses the limit for all calls that share it. The delay comes from a
+     * {@link RetryAfter} failure or from a {@link Classifier}. During the pause, calls wait up to {@link #maxWait()} or
+     * are rejected. It cannot be combined with {@link #shared()}.
+     */
+    boolean pauseOnRetryAfter() default false;
 }

@@ -28,7 +28,7 @@ import java.time.temporal.ChronoUnit;
  *
  * <p>A {@link RefusedCallException} is not retried: it would be thrown again.
  *
- * <p>A failure that implements {@link RetryAfter} sets the minimum delay.
+ * <p>A failure that implements {@link RetryAfter} sets the minimum delay, and jitter is added above it.
  *
  * <p>A method that returns {@link java.util.concurrent.CompletionStage} or
  * {@link java.util.concurrent.CompletableFuture} is guarded until the stage completes. No thread waits meanwhile;
@@ -131,4 +131,16 @@ public @interface Retry {
 
     /** The number of retries and hedges per second that the budget permits regardless of traffic; 0 or more. */
     double budgetFloor() default 10;
+
+    /**
+     * The maximum random deviation of each wait as a share of that wait; 0 to 1. Above 0, it replaces {@link #jitter()}.
+     * Example: with {@code jitterRatio = 0.25}, a wait of 8 seconds takes 6 to 10.
+     */
+    double jitterRatio() default 0;
+
+    /**
+     * Whether code within the call can read the attempt number and the last failure from
+     * {@code dev.reknit.runtime.CurrentAttempt}. Each call then looks up a thread local twice.
+     */
+    boolean exposeAttempt() default false;
 }

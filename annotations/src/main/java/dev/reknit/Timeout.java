@@ -7,6 +7,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.Executor;
 
 /**
  * Ends an attempt that takes too long: the caller gets a {@link TimeoutException}.
@@ -17,7 +18,8 @@ import java.time.temporal.ChronoUnit;
  * byte[] fetch(String name) throws IOException { ... }     // each of the three attempts may take 250 ms
  * }</pre>
  *
- * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #mode()} is an addition. The thread is
+ * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #mode()} and {@link #executor()} are
+ * additions. The thread is
  * interrupted when the time is up, never earlier and never after the method has returned, and its interrupt flag is
  * cleared before the exception is thrown. A late result is discarded, unless the method is {@link Atomic} or
  * {@link Journaled}, since its changes are committed. An interrupt from elsewhere before the timeout is preserved.
@@ -50,4 +52,11 @@ public @interface Timeout {
 
     /** How the attempt is ended. */
     TimeoutMode mode() default TimeoutMode.INTERRUPT;
+
+    /**
+     * The executor for attempts that leave the caller's thread: a bean of this class, or else one instance that Reknit
+     * creates by the constructor without parameters. The default stands for Reknit's own threads. If the executor
+     * rejects an attempt, the call fails with {@link BulkheadException}. Time in its queue counts.
+     */
+    Class<? extends Executor> executor() default Executor.class;
 }

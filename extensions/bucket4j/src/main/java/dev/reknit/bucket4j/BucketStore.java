@@ -31,9 +31,12 @@ final class BucketStore implements RateLimitStore {
     private final ThreadPoolExecutor threads;
 
     /** When the next permit of an empty bucket is due, so that a flood of rejected calls spares the back end. */
-    private final Map<String, Long> exhaustedUntil = new ConcurrentHashMap<>();
+    private final Map<Demand, Long> exhaustedUntil = new ConcurrentHashMap<>();
 
     private volatile long lastAnswerNanos = System.nanoTime();
+
+    /** A bucket that cannot serve one weight may still serve a lower one. */
+    private record Demand(String bucket, int weight) {}
 
     BucketStore(ProxyManager<String> buckets, Runnable housekeeping, Duration timeout) {
         this.buckets = buckets;
@@ -49,14 +52,19 @@ final class BucketStore implements RateLimitStore {
 
     @Override
     public CompletionStage<Reservation> reserve(PermitRequest request) {
-        String id = id(request);
-        Reservation known = knownRejection(id, request);
+        return reserve(request, 1);
+    }
+
+    @Override
+    public CompletionStage<Reservation> reserve(PermitRequest request, int weight) {
+        Demand demand = new Demand(id(request), weight);
+        Reservation known = knownRejection(demand, request);
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
         long began = System.nanoTime();
         CompletableFuture<Reservation> answer = new CompletableFuture<>();
-        FutureTask<?> task = new FutureTask<>(() -> serve(id, request, answer), true);
+        FutureTask<?> task = new FutureTask<>(() -> serve(demand, request, answer), true);
         threads.execute(task);
         return answer.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionallyCompose(failure -> {
             if (!(failure instanceof TimeoutException)) {
@@ -72,10 +80,10 @@ final class BucketStore implements RateLimitStore {
         });
     }
 
-    private void serve(String id, PermitRequest request, CompletableFuture<Reservation> answer) {
+    private void serve(Demand demand, PermitRequest request, CompletableFuture<Reservation> answer) {
         try {
-            Reservation known = knownRejection(id, request);
-            answer.complete(known != null ? known : ask(id, request));
+            Reservation known = knownRejection(demand, request);
+            answer.complete(known != null ? known : ask(demand, request));
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             answer.completeExceptionally(failure);
             return;
@@ -83,29 +91,29 @@ final class BucketStore implements RateLimitStore {
         housekeeping.run();
     }
 
-    private Reservation ask(String id, PermitRequest request) throws InterruptedException {
+    private Reservation ask(Demand demand, PermitRequest request) throws InterruptedException {
         long began = System.nanoTime();
         AtomicLong delay = new AtomicLong();
         // The blocking API reserves a permit and then parks. This strategy only records for how long.
-        VerboseResult<Boolean> result = buckets.getProxy(id, () -> configuration(request))
+        VerboseResult<Boolean> result = buckets.getProxy(demand.bucket(), () -> configuration(request))
                 .asBlocking()
                 .asVerbose()
-                .tryConsume(1, Math.max(1, request.maxWait().toNanos()), delay::set);
+                .tryConsume(demand.weight(), Math.max(1, request.maxWait().toNanos()), delay::set);
         lastAnswerNanos = System.nanoTime();
         if (result.getValue()) {
             return new Reservation(true, Duration.ofNanos(delay.get()));
         }
         long wait = result.getState()
-                .calculateDelayNanosAfterWillBePossibleToConsume(1, result.getOperationTimeNanos(), true);
+                .calculateDelayNanosAfterWillBePossibleToConsume(demand.weight(), result.getOperationTimeNanos(), true);
         if (exhaustedUntil.size() >= MAX_EXHAUSTED) {
             exhaustedUntil.clear();
         }
-        exhaustedUntil.put(id, began + wait);
+        exhaustedUntil.put(demand, began + wait);
         return new Reservation(false, Duration.ofNanos(wait));
     }
 
-    private @Nullable Reservation knownRejection(String id, PermitRequest request) {
-        Long until = exhaustedUntil.get(id);
+    private @Nullable Reservation knownRejection(Demand demand, PermitRequest request) {
+        Long until = exhaustedUntil.get(demand);
         long wait = until == null ? 0 : until - System.nanoTime();
         return wait > request.maxWait().toNanos() ? new Reservation(false, Duration.ofNanos(wait)) : null;
     }

@@ -4,6 +4,8 @@ import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Stages;
+import dev.reknit.runtime.event.Event;
+import dev.reknit.runtime.time.WorkerPool;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.Bean;
@@ -25,6 +27,13 @@ final class Offloading {
     private final BeanManager beans;
     private final Bean<?> requestController;
 
+    /** No caller waits for these attempts, so their number needs a limit. It is the method's own. */
+    private final WorkerPool threads = new WorkerPool(
+            "reknit-attempt-",
+            WorkerPool.most(),
+            WorkerPool.most(),
+            count -> Environment.system().publish(new Event.ThreadsExhausted(count)));
+
     Offloading(Method method, BeanManager beans) {
         Class<?> result = method.getReturnType();
         this.method = method;
@@ -45,7 +54,7 @@ final class Offloading {
         CompletionStage<?> outcome =
                 returnsStage ? worker.thenCompose(stage -> adopt((CompletionStage<?>) stage)) : worker;
         forward(outcome, running);
-        worker.start();
+        worker.start(threads::execute);
         return running;
     }
 

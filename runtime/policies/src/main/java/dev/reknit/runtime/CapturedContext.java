@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.runtime.context.ContextCarrier.Captured;
 import dev.reknit.runtime.context.ContextCarrier.Restored;
 import dev.reknit.runtime.context.Contexts;
+import dev.reknit.runtime.internal.AttemptStack;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class CapturedContext {
     private final Environment environment;
     private final Deadline deadline = Deadline.current();
     private final @Nullable Telling telling = Telling.current();
+    private final AttemptStack.@Nullable Entry attempt = AttemptStack.current();
     private final AttemptMark mark = AttemptMark.current();
     private final Captured context;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -55,12 +57,18 @@ public final class CapturedContext {
         Telling tellingBefore = Telling.current();
         current.setContextClassLoader(loader);
         Telling.resume(telling);
+        if (attempt != null) {
+            AttemptStack.push(attempt);
+        }
         try (Environment.Binding inEnvironment = environment == Environment.current() ? () -> {} : environment.bind();
                 Environment.Binding withDeadline = deadline.bind();
                 AttemptMark.Binding marked = mark.bind();
                 Restored inContext = context.restore()) {
             return context == Captured.NOTHING ? task.run() : runWrapped(task);
         } finally {
+            if (attempt != null) {
+                AttemptStack.pop();
+            }
             Telling.resume(tellingBefore);
             current.setContextClassLoader(before);
         }

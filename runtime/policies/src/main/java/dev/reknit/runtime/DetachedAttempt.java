@@ -1,7 +1,9 @@
 package dev.reknit.runtime;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,9 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     /** Whether nobody waits for it any longer. */
     private boolean stopped;
 
+    /** Set by whoever comes first: the thread that runs it, or {@link #withdraw}. */
+    private final AtomicBoolean claimed = new AtomicBoolean();
+
     /** Creates an attempt; it has not begun. */
     public DetachedAttempt(CapturedContext carried, CapturedContext.Task body) {
         this.environment = carried.environment();
@@ -27,10 +32,55 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         this.body = body;
     }
 
-    /** Starts the attempt as soon as a thread is available. */
+    /** Starts the attempt as soon as a thread is available. The caller must limit how many it starts. */
     public void start() {
         environment.strayAttempts().incrementAndGet();
         boolean ignored = DetachedThreads.POOL.execute(this);
+    }
+
+    /**
+     * Starts the attempt on an executor.
+     *
+     * @param executor null for Reknit's own threads
+     * @throws RejectedExecutionException if the executor rejects it, or would run it on the current thread. The attempt
+     *     is then withdrawn
+     */
+    public void start(@Nullable Executor executor) {
+        environment.strayAttempts().incrementAndGet();
+        Thread starter = Thread.currentThread();
+        AtomicBoolean handedOver = new AtomicBoolean();
+        try {
+            (executor != null ? executor : (Executor) DetachedThreads::execute).execute(() -> {
+                if (Thread.currentThread() == starter && !handedOver.get()) {
+                    throw new RejectedExecutionException("the executor would run it on the caller's thread");
+                }
+                run();
+            });
+            handedOver.set(true);
+        } catch (RuntimeException | Error rejected) {
+            // An executor may throw after it has accepted the task, whose outcome then counts.
+            if (withdraw()) {
+                throw rejected;
+            }
+        }
+    }
+
+    /**
+     * Fails a started attempt that is still waiting for a thread.
+     *
+     * @return whether it was waiting, and so will never run
+     */
+    public boolean withdraw() {
+        if (claimed.getAndSet(true)) {
+            return false;
+        }
+        neverRan();
+        return true;
+    }
+
+    private void neverRan() {
+        environment.strayAttempts().decrementAndGet();
+        completeExceptionally(new InterruptedException("abandoned before it began"));
     }
 
     /**
@@ -54,10 +104,12 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
 
     @Override
     public void run() {
+        if (claimed.getAndSet(true)) {
+            return;
+        }
         synchronized (this) {
             if (stopped) {
-                environment.strayAttempts().decrementAndGet();
-                completeExceptionally(new InterruptedException("abandoned before it began"));
+                neverRan();
                 return;
             }
             thread = Thread.currentThread();

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.RateLimitType;
+import dev.reknit.RefusedCallException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -20,7 +21,22 @@ public interface RateLimitStore {
     CompletionStage<Reservation> reserve(PermitRequest request);
 
     /**
-     * A request for one permit.
+     * Takes or reserves several permits for one call: all of them, or none. The default supports only one.
+     *
+     * @param weight 1 to the request's permits per window
+     * @throws RefusedCallException if this store does not support the weight
+     */
+    default CompletionStage<Reservation> reserve(PermitRequest request, int weight) {
+        if (weight != 1) {
+            throw new RefusedCallException(
+                    "RateLimit(\"" + request.name() + "\"): " + getClass().getName()
+                            + " gives one permit per call; remove permits and permitsParameter, or implement reserve(request, weight)");
+        }
+        return reserve(request);
+    }
+
+    /**
+     * A request for the permits of one call.
      *
      * @param name the name of the limit
      * @param key the key as text; empty if the limit has none

@@ -1,5 +1,6 @@
 package dev.reknit.runtime;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.Redaction;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -56,16 +58,39 @@ public final class RateLimitStores {
      */
     public CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(
             RateLimitStore.PermitRequest request, Site site) {
+        return reserve(request, 1, site);
+    }
+
+    /**
+     * Requests several permits, as {@link #reserve(RateLimitStore.PermitRequest, Site)} requests one.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(
+            RateLimitStore.PermitRequest request, int weight, Site site) {
         RateLimitStore store = current(site);
         if (down.get() && !claimRetry()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return CompletableFuture.completedFuture(request)
-                .thenCompose(store::reserve)
+        CompletionStage<RateLimitStore.Reservation> answer = ask(store, request, weight);
+        return CompletableFuture.completedFuture(answer)
+                .thenCompose(each -> each)
                 .handle((reservation, failure) -> {
                     record(failure instanceof CompletionException ? failure.getCause() : failure);
                     return Optional.ofNullable(reservation);
                 });
+    }
+
+    /** A store that throws is down, unless it refuses the call. */
+    private static CompletionStage<RateLimitStore.Reservation> ask(
+            RateLimitStore store, RateLimitStore.PermitRequest request, int weight) {
+        try {
+            return store.reserve(request, weight);
+        } catch (RefusedCallException unsupported) {
+            throw unsupported;
+        } catch (Throwable failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
     }
 
     private synchronized RateLimitStore current(Site site) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime;
 
 import dev.reknit.runtime.LayerChain.Step;
+import dev.reknit.runtime.internal.Interrupts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,6 +42,9 @@ final class StageDriver {
     /** Goes on after a first attempt that threw, or was not made. */
     CompletableFuture<Object> failed(Throwable failure) {
         go(layers.firstFailed(failure));
+        if (Interrupts.isReportedBy(failure)) {
+            Thread.currentThread().interrupt(); // The caller gets a stage, and so cannot catch the exception.
+        }
         return result;
     }
 

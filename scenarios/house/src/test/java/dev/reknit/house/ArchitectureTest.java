@@ -288,13 +288,14 @@ class ArchitectureTest {
         arrows.put("classify", Set.of("", "client", "time"));
         arrows.put("budget", Set.of("", "event", "metrics", "time"));
         arrows.put("scope", Set.of("", "event"));
+        arrows.put("threads", Set.of("", "event", "time"));
         for (String each : POLICIES) {
-            arrows.put(each, Set.of("", "budget", "event", "input", "metrics", "scope", "time", "view"));
+            arrows.put(each, Set.of("", "budget", "event", "input", "metrics", "scope", "threads", "time", "view"));
         }
         arrows.put("reliability", Set.of("", "metrics", "time", "view"));
         arrows.put(
                 "redundancy",
-                Set.of("", "budget", "config", "event", "input", "metrics", "reliability", "repeat", "time", "view"));
+                Set.of("", "budget", "config", "event", "input", "metrics", "reliability", "repeat", "threads", "time", "view"));
         arrows.put("lock", Set.of("", "config", "event", "metrics", "scope", "time"));
         arrows.put("jmx", Set.of("", "event", "metrics", "reliability", "time", "view"));
         arrows.put("state", Set.of("", "event", "time"));

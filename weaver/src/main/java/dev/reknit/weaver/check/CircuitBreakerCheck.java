@@ -16,6 +16,10 @@ final class CircuitBreakerCheck implements Check {
         for (Violation each : numbers(breaker).violations()) {
             problems.error(subject.declaration(), each);
         }
+        for (Violation each : numbers(breaker)
+                .violations(breaker.number("minimumCalls"), breaker.real("delayFactor"), breaker.number("maxDelay"))) {
+            problems.error(subject.declaration(), each);
+        }
         FailureLists failures = new FailureLists(subject, problems, "failOn", "skipOn");
         if (breaker.number("slowCall") == 0) {
             failures.checkNotEmpty();
@@ -65,6 +69,13 @@ final class CircuitBreakerCheck implements Check {
             }
         } else {
             Units.warn(subject, problems, "windowDurationUnit", List.of("windowDuration"));
+        }
+        if (breaker.real("delayFactor") == 1) {
+            warn(
+                    subject,
+                    problems,
+                    "maxDelay",
+                    "has no effect with delayFactor = 1, where the open time does not grow; set delayFactor");
         }
         Units.warn(subject, problems, "delayUnit", List.of("delay"));
         Units.warn(subject, problems, "trialTimeoutUnit", List.of("trialTimeout"));

@@ -42,7 +42,9 @@ final class HedgeCheck implements Check {
                     "cannot be combined with synchronized: the second attempt would only begin when the"
                             + " first has ended; lock what must be exclusive inside the method");
         }
-        if (!method.isAsynchronous() && !method.isSuspend()) {
+        if (method.isAsynchronous() || method.isSuspend()) {
+            warnOfThreads(subject, problems);
+        } else if (!hedge.constant("mode").equals("DETACH")) {
             SharedChannels.readBy(subject)
                     .ifPresent(field -> problems.warning(
                             subject,
@@ -55,5 +57,19 @@ final class HedgeCheck implements Check {
                         "runs its second attempt on another thread, outside the transaction of " + transactional
                                 + ": its writes are not rolled back when the call fails; begin the transaction"
                                 + " inside the method"));
+    }
+
+    private static void warnOfThreads(Subject subject, Problems problems) {
+        AnnotationValues hedge = subject.annotation();
+        for (String each : List.of("mode", "executor")) {
+            boolean set = each.equals("mode") ? hedge.constant(each).equals("ABANDON") : hedge.isWritten(each);
+            if (set) {
+                problems.warning(
+                        subject,
+                        each,
+                        hedge.value(each),
+                        "has no effect on a method that returns a stage, whose caller never waits; remove it");
+            }
+        }
     }
 }

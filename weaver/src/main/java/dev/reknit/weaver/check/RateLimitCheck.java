@@ -8,6 +8,8 @@ import dev.reknit.weaver.model.AnnotationValues;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import net.bytebuddy.jar.asm.Type;
 
 /** The rules of {@link RateLimit}. */
 final class RateLimitCheck implements Check {
@@ -25,6 +27,13 @@ final class RateLimitCheck implements Check {
         List<Violation> violations = new ArrayList<>(numbers.violations());
         violations.addAll(numbers.violations(
                 limit.number("maxWait"), limit.number("maxKeys"), limit.flag("shared"), limit.text("name")));
+        long parameter = limit.number("permitsParameter");
+        violations.addAll(numbers.violations(
+                limit.number("permits"), parameter, limit.flag("shared"), limit.flag("pauseOnRetryAfter")));
+        if (parameter >= 0 && !isWeighable(subject, parameter)) {
+            problems.error(
+                    subject, new Violation("permitsParameter", Long.toString(parameter), RateLimitNumbers.WEIGHTS));
+        }
         Scopes.checkNamed(subject, problems);
         Scopes.checkKeyType(subject, limit.flag("shared"), problems);
         for (Violation each : violations) {
@@ -33,6 +42,25 @@ final class RateLimitCheck implements Check {
         if (violations.isEmpty()) {
             warnOfNoEffect(declaration, numbers, problems);
         }
+    }
+
+    private static boolean isWeighable(Subject subject, long parameter) {
+        Type[] types = subject.guarded().parameters();
+        if (parameter >= types.length) {
+            return false;
+        }
+        Type type = types[(int) parameter];
+        if (type.getSort() == Type.ARRAY
+                || Set.of("I", "J", "Ljava/lang/Integer;", "Ljava/lang/Long;").contains(type.getDescriptor())) {
+            return true;
+        }
+        return type.getSort() == Type.OBJECT
+                && (subject.index()
+                                .isSubtype(type.getInternalName(), "java/util/Collection")
+                                .orElse(true)
+                        || subject.index()
+                                .isSubtype(type.getInternalName(), "java/util/Map")
+                                .orElse(true));
     }
 
     private static void warnOfNoEffect(Subject declaration, RateLimitNumbers numbers, Problems problems) {

@@ -20,6 +20,9 @@ final class RetryCheck implements Check {
         for (Violation each : numbers(retry).violations(subject.isStep())) {
             problems.error(subject.declaration(), each);
         }
+        for (Violation each : RetryNumbers.jitterViolations(retry.real("jitterRatio"))) {
+            problems.error(subject.declaration(), each);
+        }
         FailureLists failures = new FailureLists(subject, problems, "retryOn", "abortOn");
         if (retry.text("on").isEmpty()) {
             failures.checkNotEmpty();
@@ -89,6 +92,13 @@ final class RetryCheck implements Check {
                     "backoff",
                     retry.value("backoff"),
                     "has no effect with delay = 0, from which no wait can grow; set delay");
+        }
+        if (retry.real("jitterRatio") > 0 && retry.isWritten("jitter")) {
+            problems.warning(
+                    subject,
+                    "jitter",
+                    retry.value("jitter"),
+                    "has no effect, because jitterRatio replaces it; remove one of the two");
         }
         BudgetNumbersCheck.warnWithoutBudget(subject, problems);
         Units.warn(subject, problems, "delayUnit", List.of("delay", "maxDelay"));

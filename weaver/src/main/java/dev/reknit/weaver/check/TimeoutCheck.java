@@ -21,11 +21,21 @@ final class TimeoutCheck implements Check {
             problems.error(subject.declaration(), each);
         }
         Units.warn(subject.declaration(), problems, "unit", List.of("value"));
+        boolean blocking =
+                !subject.guarded().isAsynchronous() && !subject.guarded().isSuspend();
+        if (timeout.isWritten("executor")
+                && (!blocking || timeout.constant("mode").equals("INTERRUPT"))) {
+            problems.warning(
+                    subject,
+                    "executor",
+                    timeout.value("executor"),
+                    "has no effect unless a blocking method has mode = ABANDON or DETACH; set the mode, or remove it");
+        }
         if (timeout.number("value") == 0) {
             warnOfNoLimit(subject.declaration(), problems);
         } else if (!timeout.constant("mode").equals("INTERRUPT")) {
             checkOtherThread(subject, problems);
-        } else if (!subject.guarded().isAsynchronous() && !subject.guarded().isSuspend()) {
+        } else if (blocking) {
             SharedChannels.readBy(subject)
                     .ifPresent(field -> problems.warning(
                             subject,

@@ -17,7 +17,6 @@ import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Declarations;
 import dev.reknit.weaver.model.MethodModel;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Type;
@@ -151,43 +151,35 @@ public final class Configured {
         }
         Map<String, Setting> set = settings(type, method, applied);
         Map<String, Value> values = new LinkedHashMap<>();
-        set.forEach((name, setting) -> {
-            try {
-                Object value = AnnotationValues.modelled(parse(name, set, applied.values(), index));
-                values.put(name, new Value(value, setting.origin() + " " + setting.key()));
-            } catch (SettingException refused) {
-                // check() tells
-            }
-        });
+        // check() reports the settings that are refused.
+        parse(set, applied.values(), index, (name, refused) -> {})
+                .forEach((name, value) -> values.put(name, value(value, set.get(name))));
         Map<String, Object> overrides = new LinkedHashMap<>();
         values.forEach((name, value) -> overrides.put(name, value.value()));
         Defaults defaults = defaults(type, method, applied, index);
         try {
-            filled(defaults, applied.values().with(overrides), index).forEach((name, value) -> {
-                Setting by = defaults.settings().get(name);
-                values.put(
-                        name,
-                        new Value(
-                                AnnotationValues.modelled(value),
-                                by == null ? "unit conversion" : by.origin() + " " + by.key()));
-            });
+            filled(defaults, applied.values().with(overrides), index)
+                    .forEach((name, value) ->
+                            values.put(name, value(value, defaults.settings().get(name))));
         } catch (SettingException refused) {
             // Reported by check().
         }
         return values;
     }
 
+    private static Value value(Object value, @Nullable Setting by) {
+        return new Value(
+                AnnotationValues.modelled(value), by == null ? "unit conversion" : by.origin() + " " + by.key());
+    }
+
     private void check(ClassModel type, MethodModel method, Applied applied, ClassIndex index, List<Problem> found) {
         Map<String, Setting> set = settings(type, method, applied);
-        Map<String, Object> changes = new LinkedHashMap<>();
-        set.forEach((name, setting) -> {
-            try {
-                changes.put(name, parse(name, set, applied.values(), index));
-            } catch (SettingException refused) {
-                found.add(problem(
-                        type.binaryName(), method.display(), applied.values().name() + "." + name, refused));
-            }
-        });
+        Map<String, Object> changes = parse(
+                set,
+                applied.values(),
+                index,
+                (name, refused) -> found.add(problem(
+                        type.binaryName(), method.display(), applied.values().name() + "." + name, refused)));
         Defaults defaults = defaults(type, method, applied, index);
         set.putAll(defaults.settings());
         try {
@@ -260,24 +252,18 @@ public final class Configured {
         return set;
     }
 
-    private static Object parse(String name, Map<String, Setting> set, AnnotationValues written, ClassIndex index) {
-        Setting setting = set.get(name);
-        if (setting == null) {
-            return ChronoUnit.valueOf(written.constant(name));
-        }
-        return Values.parse(
-                setting,
-                attribute(written.type(), name),
-                unit -> (ChronoUnit) parse(unit, set, written, index),
-                (className, bound) -> find(className, bound, index));
-    }
-
-    private static Method attribute(Class<? extends Annotation> annotation, String name) {
-        try {
-            return annotation.getMethod(name);
-        } catch (NoSuchMethodException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+    private static Map<String, Object> parse(
+            Map<String, Setting> set,
+            AnnotationValues written,
+            ClassIndex index,
+            BiConsumer<String, SettingException> refused) {
+        return Values.parseAll(
+                written.type(),
+                set,
+                written::number,
+                unit -> ChronoUnit.valueOf(written.constant(unit)),
+                (name, bound) -> find(name, bound, index),
+                refused);
     }
 
     private static Type find(String name, Class<?> bound, ClassIndex index) {

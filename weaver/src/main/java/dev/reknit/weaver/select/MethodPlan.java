@@ -87,7 +87,11 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
         AnnotationValues values = applied.values();
         return switch (applied.guard()) {
             case FALLBACK -> values.isWritten("lastKnownGood");
-            case RETRY -> values.isWritten("maxDuration") || values.isWritten("on") || values.isWritten("budget");
+            case RETRY ->
+                values.isWritten("maxDuration")
+                        || values.isWritten("on")
+                        || values.isWritten("budget")
+                        || values.isWritten("exposeAttempt");
             case REDUNDANT -> values.isWritten("accept");
             default -> true;
         };

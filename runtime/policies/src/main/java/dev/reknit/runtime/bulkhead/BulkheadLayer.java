@@ -3,6 +3,9 @@ package dev.reknit.runtime.bulkhead;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.internal.UnfinishedWork;
+import dev.reknit.runtime.metrics.BulkheadMeters;
+import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +16,9 @@ final class BulkheadLayer implements Layer {
     private final BulkheadPolicy policy;
     private final Permits permits;
     private final Run run;
+
+    /** Runs after each permit is released. */
+    private final Runnable released;
 
     /** For the permit that the attempt holds; {@link #NOTHING} if it holds none. */
     private long ticket;
@@ -26,18 +32,26 @@ final class BulkheadLayer implements Layer {
     /** When it began to wait for one. */
     private long waitsSinceNanos;
 
-    BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long ticket) {
+    /** The work of the attempt that has the permit. */
+    private UnfinishedWork work = new UnfinishedWork();
+
+    BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long ticket, Runnable released) {
+        this.released = released;
         this.permits = permits;
         this.policy = policy;
         this.run = run;
         this.ticket = ticket == Admission.NOT_ENTERED || ticket == Admission.LEFT ? NOTHING : ticket;
         if (this.ticket != NOTHING) {
+            run.unfinishedWork(work);
             accepted(0);
         }
     }
 
     @Override
     public @Nullable CompletionStage<?> before() {
+        UnfinishedWork.endCollected();
+        work = new UnfinishedWork();
+        run.unfinishedWork(work);
         waitsSinceNanos = now();
         int cell = permits.take();
         if (cell == StripedPermits.NONE && policy.queues()) {
@@ -51,11 +65,17 @@ final class BulkheadLayer implements Layer {
 
     @Override
     public long after() {
+        release();
+        return PASS;
+    }
+
+    /** Releases the permit of the attempt as soon as its work has ended; returns false if it has none. */
+    boolean release() {
         long held = handOver();
         if (held != NOTHING) {
-            release(held, run.failure() != null);
+            releasing(held, run.failure() != null).run();
         }
-        return PASS;
+        return held != NOTHING;
     }
 
     @Override
@@ -66,7 +86,7 @@ final class BulkheadLayer implements Layer {
     @Override
     public @Nullable Runnable abandoned() {
         long held = handOver();
-        return held == NOTHING ? null : () -> release(held, false);
+        return held == NOTHING ? null : releasing(held, false);
     }
 
     private void accepted(long waitedNanos) {
@@ -74,9 +94,38 @@ final class BulkheadLayer implements Layer {
         policy.meters().accepted(waitedNanos, run.timedFor());
     }
 
-    private void release(long held, boolean failed) {
-        permits.release(held, failed);
-        policy.meters().ended(now() - sinceNanos, run.timedFor());
+    /** Returns the action that releases a permit as soon as the work under it has ended. */
+    private Runnable releasing(long held, boolean failed) {
+        UnfinishedWork unfinished = work;
+        // A record, because a lambda would keep the run, and through it the stage, from being collected.
+        Release release = new Release(
+                permits,
+                held,
+                failed,
+                policy.meters(),
+                run.environment().clock(),
+                sinceNanos,
+                run.timedFor(),
+                released);
+        return () -> unfinished.whenEnded(release);
+    }
+
+    private record Release(
+            Permits permits,
+            long ticket,
+            boolean failed,
+            BulkheadMeters meters,
+            Clock clock,
+            long sinceNanos,
+            int timedFor,
+            Runnable released)
+            implements Runnable {
+        @Override
+        public void run() {
+            permits.release(ticket, failed);
+            meters.ended(clock.nanoTime() - sinceNanos, timedFor);
+            released.run();
+        }
     }
 
     private long now() {
@@ -87,6 +136,7 @@ final class BulkheadLayer implements Layer {
         long held = queued == null ? ticket : granted(queued);
         ticket = NOTHING;
         queued = null;
+        run.unfinishedWork(null);
         return held;
     }
 

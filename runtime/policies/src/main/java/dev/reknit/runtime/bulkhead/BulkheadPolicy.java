@@ -13,6 +13,7 @@ import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.CallRejected;
+import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.metrics.BulkheadMeters;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.scope.CallScope;
@@ -86,6 +87,7 @@ final class BulkheadPolicy implements Policy {
     }
 
     private long enterSlowly(Permits permits) {
+        UnfinishedWork.endCollected();
         int cell = permits.take();
         if (cell != StripedPermits.NONE) {
             return permits.ticket(cell);
@@ -110,7 +112,7 @@ final class BulkheadPolicy implements Policy {
     public Layer around(Run run, long ticket) {
         return admission instanceof KeyedBulkhead keyed
                 ? keyed.around(run, ticket)
-                : new BulkheadLayer(this, (Permits) state, run, ticket);
+                : new BulkheadLayer(this, (Permits) state, run, ticket, () -> {});
     }
 
     BulkheadMeters meters() {

@@ -5,16 +5,18 @@ package dev.reknit.runtime.bulkhead;
  * time for each attempt, however many run; beyond its capacity further ones only wait inside it, and all take
  * longer. So the ratio of the two times, the gradient, tells how far the limit is above the capacity.
  *
- * <p>Time is cut into windows of at least {@value #WINDOW_NANOS} ns and {@value #WINDOW_ATTEMPTS} attempts. After
- * each
+ * <p>Time is cut into windows of at least {@value #WINDOW_NANOS} ns and {@value #WINDOW_ATTEMPTS} attempts. At first the
+ * limit is the upper bound, and windows are only compared with the earlier ones. Limiting starts when
+ * {@value #CONSECUTIVE} in a row are slower than chance explains, so a system whose latency is steady, however noisy, never
+ * has a call rejected. From then on, after each window
  * <pre>
  *     gradient = between 0.5 and 1 of  (TOLERANCE × time without load) / mean time in the window
  *     limit    = gradient × limit + √limit
  * </pre>
  * where √limit is the room to grow, and the queue that is accepted: with a capacity of C the limit settles between C and about
- * TOLERANCE × C + √C + 1. It does not grow while less than half of it is used, since then the times say nothing of more load.
- * The time without load is the mean of a window with at most {@value #PROBE_LIMIT} attempts at a time, measured at the
- * beginning and again every {@value #PROBE_INTERVAL_NANOS} ns, so that a system that has become slower for good is not
+ * TOLERANCE × C + √C + 1. Limiting ends when latency is normal and less than half of the limit is used.
+ * The time without load is the mean of a window with at most {@value #PROBE_LIMIT} attempts at a time, measured when
+ * limiting starts and every {@value #PROBE_INTERVAL_NANOS} ns while latency is raised, so that a system that has become slower for good is not
  * taken for one under load. A capacity of fewer is found as that many.
  *
  * <p>Why so: the ratio as a measure of queueing is TCP Vegas's [1]. The formula is that of Netflix concurrency-limits
@@ -22,7 +24,7 @@ package dev.reknit.runtime.bulkhead;
  * baseline, a long moving average, drifts up under steady overload until the limit sits at its bound; a baseline that is measured
  * anew with few attempts, as Envoy's adaptive concurrency filter [3] and BBR's ProbeRTT [4] do, does not.
  *
- * <p>Only attempts that began in the window count, so that a change of the limit is judged by what it led to. O(1) per
+ * <p>While limiting, only attempts that began in the window count, so that a change of the limit is judged by what it led to. O(1) per
  * attempt, no allocation. Not safe for use by several threads: a pure function of its calls.
  *
  * <ol>
@@ -43,32 +45,54 @@ final class GradientLimit {
     /** How much longer an attempt may take before that counts as waiting. */
     static final double TOLERANCE = 1.1;
 
+    /** Standard errors that are put down to chance: before calls are first rejected, and otherwise. */
+    private static final int CERTAIN = 4;
+
+    private static final int LIKELY = 2;
+    private static final int CONSECUTIVE = 3;
+
+    private enum Phase {
+        WATCHING,
+        PROBING,
+        LIMITING
+    }
+
     private int most;
     private double limit;
+    private Phase phase = Phase.WATCHING;
 
-    /** The mean time without load; 0 while it is measured for the first time. */
-    private double unloadedNanos;
+    /** The latency without overload; empty until an attempt has succeeded. */
+    private final LatencySample baseline = new LatencySample();
 
-    private boolean probing = true;
+    /** When the first attempt succeeded. Those that began earlier are the first baseline, however late they end. */
+    private long firstNanos;
+
     private long probedNanos;
+    private double limitAfterProbe;
+    private int slowWindows;
+    private int fastWindows;
 
-    /** What the limit was before the probe. */
-    private double limitBefore;
-
+    private final LatencySample window = new LatencySample();
     private long windowNanos;
-    private int attempts;
-    private double sumNanos;
     private int mostRunning;
 
+    /** In this window: the time that all attempts have spent running, and the latencies of those that have ended. */
+    private double busyNanos;
+
+    private double endedNanos;
+    private long lastEndNanos;
+
     /**
-     * Begins with a probe.
+     * Begins at the upper bound.
      *
      * @param most the upper bound of the limit, 1 or more
      */
     GradientLimit(int most, long now) {
         this.most = most;
-        limitBefore = Math.min(most, 2 * PROBE_LIMIT);
-        probe(now);
+        limit = most;
+        windowNanos = now;
+        lastEndNanos = now;
+        probedNanos = now - PROBE_INTERVAL_NANOS;
     }
 
     /** How many attempts may run at a time; 1 or more. */
@@ -79,8 +103,7 @@ final class GradientLimit {
     /** Changes the upper bound. */
     void most(int bound) {
         most = bound;
-        limit = Math.min(limit, most);
-        limitBefore = Math.min(limitBefore, most);
+        limit = phase == Phase.WATCHING ? most : Math.min(limit, most);
     }
 
     /**
@@ -93,54 +116,86 @@ final class GradientLimit {
      */
     boolean ended(long begun, long now, int running, boolean failed) {
         long took = now - begun;
-        if (begun - windowNanos < 0 || (failed && (unloadedNanos == 0 || took < unloadedNanos))) {
+        busyNanos += (double) running * Math.min(took, now - lastEndNanos);
+        endedNanos += took;
+        lastEndNanos = now;
+        if (failed && (baseline.count() == 0 || took < baseline.mean())) {
             return false;
         }
-        attempts++;
-        sumNanos += took;
-        mostRunning = Math.max(mostRunning, running);
-        if (attempts < WINDOW_ATTEMPTS || now - windowNanos < WINDOW_NANOS) {
+        boolean watching = phase == Phase.WATCHING;
+        if (baseline.count() == 0) {
+            firstNanos = now;
+            baseline.add(took);
+        } else if (watching && begun - firstNanos < 0) {
+            baseline.add(took);
+        } else if (watching || begun - windowNanos >= 0) {
+            window.add(took);
+            mostRunning = Math.max(mostRunning, running);
+        }
+        // Of a burst, the fast attempts end first. So a window that may start the limiting covers two whole bursts.
+        int enough = watching ? 2 * Math.max(WINDOW_ATTEMPTS, mostRunning) : WINDOW_ATTEMPTS;
+        if (window.count() < enough || now - windowNanos < WINDOW_NANOS) {
             return false;
         }
         int before = limit();
-        endWindow(Math.max(1, sumNanos / attempts), now);
+        endWindow(now);
         return limit() != before;
     }
 
-    private void endWindow(double mean, long now) {
-        if (probing) {
-            unloadedNanos = mean;
-            probing = false;
-            probedNanos = now;
-            limit = limitBefore;
-        } else if (now - probedNanos >= PROBE_INTERVAL_NANOS) {
-            limitBefore = limit;
-            probe(now);
-            return;
-        } else {
-            adjust(mean);
+    private void endWindow(long now) {
+        switch (phase) {
+            case WATCHING -> watch(now);
+            case PROBING -> {
+                baseline.replaceBy(window);
+                probedNanos = now;
+                phase = Phase.LIMITING;
+                limit = Math.min(most, limitAfterProbe);
+            }
+            case LIMITING -> adjust(now);
         }
-        begin(now);
+        window.clear();
+        busyNanos = 0;
+        endedNanos = 0;
+        windowNanos = now;
+        mostRunning = 0;
     }
 
-    private void adjust(double mean) {
-        double gradient = Math.max(0.5, Math.min(1, TOLERANCE * unloadedNanos / mean));
+    private void watch(long now) {
+        boolean slow = window.slowdown(baseline, CERTAIN) > TOLERANCE;
+        slowWindows = slow ? slowWindows + 1 : 0;
+        // When traffic rises, its fast attempts end first. By Little's law, the two sums agree once the slow ones end,
+        // too.
+        boolean settled = endedNanos * TOLERANCE >= busyNanos;
+        fastWindows = settled && baseline.slowdown(window, LIKELY) > TOLERANCE ? fastWindows + 1 : 0;
+        if ((slow && mostRunning <= PROBE_LIMIT) || fastWindows == CONSECUTIVE) {
+            // The system is slower without load, or has become faster.
+            baseline.replaceBy(window);
+            slowWindows = 0;
+            fastWindows = 0;
+        } else if (slowWindows == CONSECUTIVE) {
+            slowWindows = 0;
+            phase = Phase.LIMITING;
+            limit = Math.min(most, mostRunning);
+            adjust(now);
+        } else if (settled && fastWindows == 0 && window.slowdown(baseline, LIKELY) <= TOLERANCE) {
+            baseline.addAll(window);
+        }
+    }
+
+    private void adjust(long now) {
+        double slowdown = window.slowdown(baseline, LIKELY);
+        double gradient = slowdown <= TOLERANCE ? 1 : Math.max(0.5, TOLERANCE / slowdown);
         double next = Math.max(1, Math.min(most, gradient * limit + Math.sqrt(limit)));
-        if (next < limit || 2 * mostRunning >= limit()) {
+        boolean binds = 2 * mostRunning >= limit();
+        if (gradient == 1 && (!binds || next == most)) {
+            phase = Phase.WATCHING;
+            limit = most;
+        } else if (gradient < 1 && now - probedNanos >= PROBE_INTERVAL_NANOS) {
+            phase = Phase.PROBING;
+            limitAfterProbe = limit;
+            limit = Math.min(most, PROBE_LIMIT);
+        } else if (next < limit || binds) {
             limit = next;
         }
-    }
-
-    private void probe(long now) {
-        probing = true;
-        limit = Math.min(most, PROBE_LIMIT);
-        begin(now);
-    }
-
-    private void begin(long now) {
-        windowNanos = now;
-        attempts = 0;
-        sumNanos = 0;
-        mostRunning = 0;
     }
 }

@@ -62,7 +62,8 @@ final class KeyedBulkhead implements Admission {
         }
 
         private Pinned begin(KeyedPermits.Compartment compartment, long ticket) {
-            return new Pinned(compartment, new BulkheadLayer(policy, compartment.permits(), run, ticket));
+            return new Pinned(
+                    compartment, new BulkheadLayer(policy, compartment.permits(), run, ticket, compartment::unpin));
         }
 
         @Override
@@ -80,10 +81,10 @@ final class KeyedBulkhead implements Admission {
 
         @Override
         public long after() {
-            if (attempt != null) {
-                attempt.layer.after();
-                attempt.compartment.unpin();
-                attempt = null;
+            Pinned ended = attempt;
+            attempt = null;
+            if (ended != null && !ended.layer.release()) {
+                ended.compartment.unpin();
             }
             return PASS;
         }
@@ -98,12 +99,8 @@ final class KeyedBulkhead implements Admission {
             Runnable release = ended.layer.abandoned();
             if (release == null) {
                 ended.compartment.unpin();
-                return null;
             }
-            return () -> {
-                release.run();
-                ended.compartment.unpin();
-            };
+            return release;
         }
 
         @Override

@@ -6,14 +6,18 @@ import dev.reknit.runtime.circuitbreaker.CircuitState.Closed;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Forced;
 import dev.reknit.runtime.circuitbreaker.CircuitState.HalfOpen;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Open;
+import dev.reknit.runtime.event.Fields;
+import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BreakerView;
 import dev.reknit.runtime.view.Viewed;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A circuit breaker [1] with the states and rules of MicroProfile [2]: decides which calls pass, by what became of
@@ -55,6 +59,25 @@ public final class Breaker implements Viewed {
     private final BreakerCounters counters = new BreakerCounters();
     private volatile CircuitState phase;
 
+    /** Soft, because a failure may refer to the object whose breaker this is. */
+    private volatile @Nullable SoftReference<LastFailure> lastFailure;
+
+    /** A failure, and its description once a rejection has needed that. */
+    private static final class LastFailure {
+        private final Throwable failure;
+        private @Nullable String description;
+
+        LastFailure(Throwable failure) {
+            this.failure = failure;
+        }
+
+        String description() {
+            String known = description != null ? description : Redaction.of(Fields.describe(failure));
+            description = known;
+            return known;
+        }
+    }
+
     /**
      * Creates a closed breaker.
      *
@@ -80,7 +103,7 @@ public final class Breaker implements Viewed {
                 PackedCounts.total(at.failures(now)),
                 PackedCounts.marked(at.failures(now)),
                 PackedCounts.marked(at.slow(now)),
-                settings.volume(),
+                settings.windowNanos() > 0 ? settings.minimumCalls() : settings.volume(),
                 settings.failureRatio(),
                 settings.slowCallNanos() / 1_000_000,
                 settings.slowCallRatio(),
@@ -123,7 +146,7 @@ public final class Breaker implements Viewed {
                 if (open.remaining(now) > 0) {
                     return REJECTED;
                 }
-                change(open, new HalfOpen(open.settings, now), "delay is over");
+                change(open, open.halfOpened(now), "delay is over");
             } else if (at instanceof HalfOpen halfOpen) {
                 long ticket = tryOut(halfOpen, now);
                 if (ticket != CircuitState.ASK) {
@@ -136,7 +159,7 @@ public final class Breaker implements Viewed {
     /** A ticket, {@link #REJECTED}, or {@link CircuitState#ASK} to look again. */
     private long tryOut(HalfOpen at, long now) {
         if (at.hasSlowTrial(now)) {
-            change(at, new Open(at.settings, now), "a trial is slow");
+            change(at, at.reopened(now), "a trial is slow");
             return CircuitState.ASK;
         }
         long ticket = Ticket.trial(numbers.incrementAndGet());
@@ -173,7 +196,7 @@ public final class Breaker implements Viewed {
             boolean slow = at.isSlow(ticket, now);
             CircuitState next;
             if (failed || slow) {
-                next = new Open(at.settings, now);
+                next = at.reopened(now);
             } else {
                 next = at.needsOnlyOne()
                         ? Closed.empty(at.settings, numbers.incrementAndGet(), now)
@@ -186,7 +209,12 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** A call that was let in says nothing about its outcome, and will not: its caller has cancelled it. */
+    /** Keeps a failure for the rejections that may follow. Call it before {@link #ended}. */
+    void remember(Throwable failure) {
+        lastFailure = new SoftReference<>(new LastFailure(failure));
+    }
+
+    /** Ends a call without an outcome: it was cancelled, or never reached the callee. */
     void forget(long ticket, Clock clock) {
         if (Ticket.kind(ticket) == Ticket.TRIAL) {
             while (phase instanceof HalfOpen at && at.holds(ticket)) {
@@ -211,7 +239,7 @@ public final class Breaker implements Viewed {
     /** Opens from a closed state, be it under other settings by now. */
     private void open(Closed from, String reason, long now) {
         while (phase instanceof Closed at && at.isSameAs(from)) {
-            if (change(at, new Open(at.settings, now), reason)) {
+            if (change(at, new Open(at.settings, now, 0), reason)) {
                 return;
             }
         }
@@ -240,6 +268,22 @@ public final class Breaker implements Viewed {
         }
     }
 
+    /** Opens from any state; the delay starts now. */
+    void openNow(Clock clock) {
+        CircuitState at;
+        do {
+            at = phase;
+        } while (!change(at, new Open(at.settings, clock.nanoTime(), 0), "opened manually"));
+    }
+
+    /** Becomes half-open from any state, with no trial under way. */
+    void halfOpenNow(Clock clock) {
+        CircuitState at;
+        do {
+            at = phase;
+        } while (!change(at, new HalfOpen(at.settings, clock.nanoTime(), 0), "half-opened manually"));
+    }
+
     /** Closes, with an empty window, whatever the state was; what was forced ends. */
     void reset(Clock clock) {
         while (true) {
@@ -260,6 +304,9 @@ public final class Breaker implements Viewed {
             return false;
         }
         counters.was(from.state, to.since - from.since);
+        if (to.state == BreakerState.CLOSED) {
+            lastFailure = null;
+        }
         if (from.state != to.state) {
             if (to.state == BreakerState.OPEN) {
                 counters.hasOpened();
@@ -273,12 +320,16 @@ public final class Breaker implements Viewed {
     CircuitBreakerOpenException rejection(Clock clock) {
         counters.wasRejected();
         CircuitState at = phase;
-        if (at instanceof Open open) {
-            long left = Math.max(0, open.remaining(clock.nanoTime()));
-            return new CircuitBreakerOpenException(name, BreakerState.OPEN, Duration.ofNanos(left));
+        if (at instanceof Forced) {
+            return new CircuitBreakerOpenException(name, BreakerState.FORCED_OPEN, Duration.ZERO);
         }
-        BreakerState state = at instanceof Forced ? BreakerState.FORCED_OPEN : BreakerState.HALF_OPEN;
-        return new CircuitBreakerOpenException(name, state, Duration.ZERO);
+        BreakerState state = at instanceof Open ? BreakerState.OPEN : BreakerState.HALF_OPEN;
+        Duration left = Duration.ofNanos(at instanceof Open open ? Math.max(0, open.remaining(clock.nanoTime())) : 0);
+        SoftReference<LastFailure> kept = lastFailure;
+        LastFailure last = kept == null ? null : kept.get();
+        return last == null
+                ? new CircuitBreakerOpenException(name, state, left)
+                : new CircuitBreakerOpenException(name, state, left, last.failure, last.description());
     }
 
     /** What messages call it: the method, with the key if it has one, or the name that was given. */

@@ -77,6 +77,30 @@ public record BreakerNumbers(
         return found;
     }
 
+    /** Checks the minimum number of calls, and the growth of the open time. */
+    public List<Violation> violations(long minimumCalls, double delayFactor, long maxDelay) {
+        List<Violation> found = new ArrayList<>();
+        require(
+                minimumCalls >= 0 && minimumCalls <= MOST_CALLS,
+                "minimumCalls",
+                minimumCalls,
+                "0 (requestVolumeThreshold) to " + MOST_CALLS,
+                found);
+        require(
+                delayFactor >= 1 && delayFactor < Double.POSITIVE_INFINITY,
+                "delayFactor",
+                delayFactor,
+                "1 or more, finite",
+                found);
+        require(
+                maxDelay == 0 || maxDelay >= delay,
+                "maxDelay",
+                maxDelay,
+                "0 (ten times delay), or at least delay, which is " + delay,
+                found);
+        return found;
+    }
+
     private static void require(
             boolean allowed, String attribute, Object value, String values, List<Violation> violations) {
         if (!allowed) {

@@ -1,8 +1,12 @@
 package dev.reknit.runtime.circuitbreaker;
 
+import dev.reknit.AllInstancesFailedException;
 import dev.reknit.BreakerState;
+import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.RateLimitException;
+import dev.reknit.ResultRejectedException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.FailureMatcher;
@@ -138,10 +142,42 @@ final class BreakerPolicy implements Policy {
     /** An attempt has ended for which there was a layer. */
     void ended(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
+        if (failure != null && isNeutral(run, failure)) {
+            breaker.forget(ticket, clock());
+            return;
+        }
         boolean failed = (failure == null || run.classification().matches(failures, failure))
                 && run.verdict().failure();
         meters.ended(!failed);
+        if (failed) {
+            // Without the result, which may hold a connection.
+            breaker.remember(
+                    failure != null
+                            ? failure
+                            : new ResultRejectedException("the result is classified as failed", null));
+        }
         breaker.ended(ticket, failed, clock());
+    }
+
+    /** Returns whether a failure says nothing about the callee. MicroProfile specifies that every outcome counts. */
+    private boolean isNeutral(Run run, Throwable failure) {
+        return !method.isIntercepted()
+                && ((run.wasNotStarted() && !failures.lists(failure.getClass())) || isLocal(run, failure));
+    }
+
+    private boolean isLocal(Run run, Throwable failure) {
+        if (failure instanceof AllInstancesFailedException all) {
+            return !all.failures().isEmpty() && all.failures().stream().allMatch(each -> isLocal(run, each.failure()));
+        }
+        return !FailureMatcher.isCausedBy(failure, AllInstancesFailedException.class)
+                && FailureMatcher.hasCause(failure, this::isUncountedRejection);
+    }
+
+    private boolean isUncountedRejection(Throwable failure) {
+        boolean rejection = failure instanceof RateLimitException
+                || failure instanceof BulkheadException
+                || failure instanceof CircuitBreakerOpenException;
+        return rejection && !failures.lists(failure.getClass());
     }
 
     /** A call has succeeded. */

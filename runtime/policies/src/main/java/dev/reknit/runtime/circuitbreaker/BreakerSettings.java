@@ -4,12 +4,14 @@ import dev.reknit.BreakerWindow;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.time.Nanos;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The numbers of a {@link CircuitBreaker}, checked. Durations are capped at 292 years.
  *
- * @param volume how many outcomes it takes to decide
+ * @param volume the size of a window of outcomes
  * @param slowCallNanos 0 where calls are not timed
  * @param windowNanos the length of a window of time; 0 for a window of so many outcomes
  */
@@ -21,7 +23,35 @@ record BreakerSettings(
         long slowCallNanos,
         double slowCallRatio,
         long windowNanos,
-        long trialTimeoutNanos) {
+        long trialTimeoutNanos,
+        int minimumCalls,
+        double delayFactor,
+        long maxDelayNanos) {
+    private static final int DEFAULT_GROWTH = 10;
+
+    /** Creates settings without the options: a full window decides, and the open time is constant. */
+    BreakerSettings(
+            long delayNanos,
+            int volume,
+            double failureRatio,
+            int successThreshold,
+            long slowCallNanos,
+            double slowCallRatio,
+            long windowNanos,
+            long trialTimeoutNanos) {
+        this(
+                delayNanos,
+                volume,
+                failureRatio,
+                successThreshold,
+                slowCallNanos,
+                slowCallRatio,
+                windowNanos,
+                trialTimeoutNanos,
+                volume,
+                1,
+                delayNanos);
+    }
 
     /**
      * Reads an annotation.
@@ -29,9 +59,13 @@ record BreakerSettings(
      * @throws IllegalArgumentException if {@link BreakerNumbers#violations()} finds a number out of range; names all
      */
     static BreakerSettings of(CircuitBreaker breaker) {
-        Violation.refuseAny(BreakerNumbers.of(breaker).violations(), "CircuitBreaker", "");
+        BreakerNumbers numbers = BreakerNumbers.of(breaker);
+        List<Violation> violations = new ArrayList<>(numbers.violations());
+        violations.addAll(numbers.violations(breaker.minimumCalls(), breaker.delayFactor(), breaker.maxDelay()));
+        Violation.refuseAny(violations, "CircuitBreaker", "");
+        long delayNanos = Nanos.of(breaker.delay(), breaker.delayUnit());
         return new BreakerSettings(
-                Nanos.of(breaker.delay(), breaker.delayUnit()),
+                delayNanos,
                 breaker.requestVolumeThreshold(),
                 breaker.failureRatio(),
                 breaker.successThreshold(),
@@ -40,7 +74,24 @@ record BreakerSettings(
                 breaker.window() == BreakerWindow.TIME
                         ? Nanos.of(breaker.windowDuration(), breaker.windowDurationUnit())
                         : 0,
-                Nanos.of(breaker.trialTimeout(), breaker.trialTimeoutUnit()));
+                Nanos.of(breaker.trialTimeout(), breaker.trialTimeoutUnit()),
+                minimumCalls(breaker),
+                breaker.delayFactor(),
+                breaker.maxDelay() == 0
+                        ? (long) ((double) delayNanos * DEFAULT_GROWTH)
+                        : Nanos.of(breaker.maxDelay(), breaker.delayUnit()));
+    }
+
+    private static int minimumCalls(CircuitBreaker breaker) {
+        int minimum = breaker.minimumCalls() == 0 ? breaker.requestVolumeThreshold() : breaker.minimumCalls();
+        return breaker.window() == BreakerWindow.TIME ? minimum : Math.min(minimum, breaker.requestVolumeThreshold());
+    }
+
+    /** Returns how long the breaker stays open after a number of failed trials in a row. */
+    long openNanos(int failedTrials) {
+        return failedTrials == 0 || delayFactor == 1
+                ? delayNanos
+                : Math.min(maxDelayNanos, (long) (delayNanos * Math.pow(delayFactor, failedTrials)));
     }
 
     /** An empty window. */
@@ -66,13 +117,13 @@ record BreakerSettings(
     /** Why outcomes open a breaker; null if they do not. */
     @Nullable
     String failedTooOften(long tally) {
-        return PackedCounts.reaches(tally, volume, failureRatio) ? reason(tally, "failed") : null;
+        return PackedCounts.reaches(tally, minimumCalls, failureRatio) ? reason(tally, "failed") : null;
     }
 
     /** Why the time that calls took opens a breaker; null if it does not. */
     @Nullable
     String slowTooOften(long tally) {
-        return PackedCounts.reaches(tally, volume, slowCallRatio) ? reason(tally, "slow") : null;
+        return PackedCounts.reaches(tally, minimumCalls, slowCallRatio) ? reason(tally, "slow") : null;
     }
 
     private static String reason(long tally, String what) {

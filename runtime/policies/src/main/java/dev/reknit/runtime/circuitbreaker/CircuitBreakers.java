@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Inspects and controls the circuit breakers of an environment. A breaker exists from the first call of its method,
- * object or key. Thread-safe.
+ * object or key; breakers of Spring beans exist from the start. Thread-safe.
  */
 public final class CircuitBreakers {
     private final Environment environment;
@@ -105,6 +105,16 @@ public final class CircuitBreakers {
         /** Returns the counters. */
         public BreakerCounters counters() {
             return breaker.counters();
+        }
+
+        /** Opens the breaker from any state, as failures would. Its delay starts now. */
+        public void open() {
+            breaker.openNow(clock);
+        }
+
+        /** Makes the breaker half-open from any state, so that the next calls are trials. */
+        public void halfOpen() {
+            breaker.halfOpenNow(clock);
         }
 
         /** Rejects calls until it is reset. */

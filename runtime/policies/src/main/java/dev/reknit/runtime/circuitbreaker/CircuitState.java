@@ -164,42 +164,56 @@ abstract sealed class CircuitState {
 
     /** Rejects calls until the delay is over. */
     static final class Open extends CircuitState {
-        Open(BreakerSettings settings, long since) {
+        /** The trials that have failed since the breaker was last closed. */
+        private final int failedTrials;
+
+        Open(BreakerSettings settings, long since, int failedTrials) {
             super(ASK, NOT_QUIET, BreakerState.OPEN, settings, since);
+            this.failedTrials = failedTrials;
+        }
+
+        HalfOpen halfOpened(long now) {
+            return new HalfOpen(settings, now, failedTrials);
         }
 
         @Override
         CircuitState with(BreakerSettings other, long generation, long now) {
-            return new Open(other, since);
+            return new Open(other, since, failedTrials);
         }
 
         /** How long calls are still rejected; 0 or less if no longer. */
         long remaining(long now) {
-            return settings.delayNanos() - Math.max(0, now - since);
+            return settings.openNanos(failedTrials) - Math.max(0, now - since);
         }
     }
 
     /** Lets a few calls pass on trial. */
     static final class HalfOpen extends CircuitState {
+        private final int failedTrials;
         private final int successes;
         private final List<Trial> trials;
 
         /** A call that is on trial. */
         private record Trial(long ticket, long began) {}
 
-        HalfOpen(BreakerSettings settings, long since) {
-            this(settings, since, 0, List.of());
+        HalfOpen(BreakerSettings settings, long since, int failedTrials) {
+            this(settings, since, failedTrials, 0, List.of());
         }
 
-        private HalfOpen(BreakerSettings settings, long since, int successes, List<Trial> trials) {
+        private HalfOpen(BreakerSettings settings, long since, int failedTrials, int successes, List<Trial> trials) {
             super(ASK, NOT_QUIET, BreakerState.HALF_OPEN, settings, since);
+            this.failedTrials = failedTrials;
             this.successes = successes;
             this.trials = trials;
         }
 
         @Override
         CircuitState with(BreakerSettings other, long generation, long now) {
-            return new HalfOpen(other, since, Math.min(successes, other.successThreshold() - 1), trials);
+            return new HalfOpen(other, since, failedTrials, Math.min(successes, other.successThreshold() - 1), trials);
+        }
+
+        Open reopened(long now) {
+            return new Open(settings, now, failedTrials == Integer.MAX_VALUE ? failedTrials : failedTrials + 1);
         }
 
         boolean holds(long ticket) {
@@ -228,6 +242,7 @@ abstract sealed class CircuitState {
             return new HalfOpen(
                     settings,
                     since,
+                    failedTrials,
                     successes,
                     Stream.concat(live.stream(), Stream.of(added)).toList());
         }
@@ -249,6 +264,7 @@ abstract sealed class CircuitState {
             return new HalfOpen(
                     settings,
                     since,
+                    failedTrials,
                     nowSucceeded,
                     trials.stream().filter(each -> each.ticket != ticket).toList());
         }

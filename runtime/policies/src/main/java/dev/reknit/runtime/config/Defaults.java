@@ -1,13 +1,10 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.InUnit;
-import dev.reknit.runtime.time.Nanos;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -53,7 +50,7 @@ public final class Defaults {
             String suffix = type.getSimpleName() + "/" + each.getName();
             Setting named = configuration.isEmpty() ? null : lookup.apply(CONFIGS + configuration + "/" + suffix);
             Setting found = named != null ? named : lookup.apply(PREFIX + suffix);
-            if (found != null && durationsIn(each.getName()).isEmpty() && !isSet.test(each.getName())) {
+            if (found != null && Amount.attributesIn(type, each.getName()).isEmpty() && !isSet.test(each.getName())) {
                 settings.put(each.getName(), found);
             }
         }
@@ -85,72 +82,26 @@ public final class Defaults {
         return values;
     }
 
-    /** Converts all durations that share a unit attribute, to a finer unit if one of them needs it. */
     private Map<String, Object> durations(String unitName, ChronoUnit current, ToLongFunction<String> amounts) {
-        Map<String, Amount> all = new LinkedHashMap<>();
-        ChronoUnit common = current;
-        for (String name : durationsIn(unitName)) {
+        Map<String, Amount> set = new LinkedHashMap<>();
+        for (String name : Amount.attributesIn(type, unitName)) {
             Setting setting = settings.get(name);
-            all.put(name, setting == null ? new Amount(amounts.applyAsLong(name), current) : parse(setting, unitName));
-        }
-        for (ChronoUnit each : List.of(current, ChronoUnit.SECONDS, ChronoUnit.MILLIS, ChronoUnit.NANOS)) {
-            if (all.values().stream().allMatch(amount -> amount.isWholeIn(each))) {
-                common = each;
-                break;
+            if (setting != null) {
+                set.put(name, Amount.parse(setting, plainUnit(setting, unitName), unitName));
             }
         }
-        Map<String, Object> values = new LinkedHashMap<>();
-        for (Map.Entry<String, Amount> each : all.entrySet()) {
-            if (common != current || settings.containsKey(each.getKey())) {
-                values.put(each.getKey(), each.getValue().in(common));
-            }
-        }
-        if (common != current) {
-            values.put(unitName, common);
-        }
-        return values;
+        return Amount.inOneUnit(type, unitName, current, set, amounts);
     }
 
-    private Amount parse(Setting setting, String unitName) {
-        String unitKey = setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unitName;
-        Setting configured = lookup.apply(unitKey);
-        ChronoUnit unit = configured != null
+    private ChronoUnit plainUnit(Setting setting, String unitName) {
+        Setting configured =
+                lookup.apply(setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unitName);
+        return configured != null
                 ? Values.choice(configured, ChronoUnit.class)
                 : attribute(unitName).getDefaultValue() instanceof ChronoUnit builtIn ? builtIn : ChronoUnit.MILLIS;
-        try {
-            return new Amount(Durations.parse(setting.value(), unit, unitKey), unit);
-        } catch (IllegalArgumentException notWhole) {
-            try {
-                return new Amount(Durations.parse(setting.value(), ChronoUnit.NANOS, unitKey), ChronoUnit.NANOS);
-            } catch (IllegalArgumentException malformed) {
-                throw new SettingException(setting, notWhole);
-            }
-        }
-    }
-
-    private List<String> durationsIn(String unitName) {
-        List<String> names = new ArrayList<>();
-        for (Method each : type.getDeclaredMethods()) {
-            InUnit unit = each.getAnnotation(InUnit.class);
-            if (unit != null && unit.value().equals(unitName)) {
-                names.add(each.getName());
-            }
-        }
-        return names;
     }
 
     private Method attribute(String name) {
         return Policies.attribute(type, name).orElseThrow();
-    }
-
-    /** A duration. Negative values are markers or mistakes, and stay as they are. */
-    private record Amount(long value, ChronoUnit unit) {
-        boolean isWholeIn(ChronoUnit other) {
-            return value < 0 || unit == other || Nanos.of(value, unit) % Nanos.of(1, other) == 0;
-        }
-
-        long in(ChronoUnit other) {
-            return value < 0 || unit == other ? value : Nanos.of(value, unit) / Nanos.of(1, other);
-        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.config;
 
 import dev.reknit.InUnit;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
@@ -10,10 +11,14 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -74,6 +79,48 @@ public final class Values {
         } catch (IllegalArgumentException refused) {
             throw new SettingException(setting, refused);
         }
+    }
+
+    /**
+     * Parses the settings that override attributes of one annotation. If a duration is not a whole number of its unit,
+     * that unit becomes finer, and the other durations in it are converted.
+     *
+     * @param settings by attribute
+     * @param amounts reads a duration of the annotation
+     * @param units reads a unit of the annotation
+     * @param refused receives each attribute whose setting cannot be parsed; it is left out of the result
+     * @return the values to change, by attribute
+     */
+    public static Map<String, Object> parseAll(
+            Class<? extends Annotation> type,
+            Map<String, Setting> settings,
+            ToLongFunction<String> amounts,
+            Function<String, ChronoUnit> units,
+            Classes classes,
+            BiConsumer<String, SettingException> refused) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        Map<String, Map<String, Amount>> byUnit = new LinkedHashMap<>();
+        Function<String, ChronoUnit> inForce = name -> {
+            Setting configured = settings.get(name);
+            return configured == null ? units.apply(name) : choice(configured, ChronoUnit.class);
+        };
+        settings.forEach((name, setting) -> {
+            Method attribute = Policies.attribute(type, name).orElseThrow();
+            InUnit unit = attribute.getAnnotation(InUnit.class);
+            try {
+                if (unit == null) {
+                    values.put(name, parse(setting, attribute, inForce, classes));
+                } else {
+                    Amount amount = Amount.parse(setting, inForce.apply(unit.value()), unit.value());
+                    byUnit.computeIfAbsent(unit.value(), any -> new LinkedHashMap<>())
+                            .put(name, amount);
+                }
+            } catch (SettingException wrong) {
+                refused.accept(name, wrong);
+            }
+        });
+        byUnit.forEach((unit, set) -> values.putAll(Amount.inOneUnit(type, unit, inForce.apply(unit), set, amounts)));
+        return values;
     }
 
     /**

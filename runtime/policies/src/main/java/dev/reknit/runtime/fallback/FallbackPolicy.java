@@ -14,6 +14,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.FallbackUsed;
 import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.DurableAttempts;
+import dev.reknit.runtime.internal.Interrupts;
 import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,22 @@ final class FallbackPolicy implements Policy {
 
     @Override
     public Layer around(Run run, long ticket) {
-        return () -> after(run);
+        return () -> afterKeepingInterrupt(run);
+    }
+
+    /** Restores the flag last, so that the fallback can block. */
+    private long afterKeepingInterrupt(Run run) throws Throwable {
+        Throwable failure = run.failure();
+        boolean passedOn = false;
+        try {
+            long decision = after(run);
+            passedOn = run.failure() == failure;
+            return decision;
+        } finally {
+            if (!passedOn && !run.method().asynchronous() && Interrupts.isReportedBy(failure)) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     private long after(Run run) throws Throwable {

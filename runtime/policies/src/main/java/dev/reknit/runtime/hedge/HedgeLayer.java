@@ -3,6 +3,7 @@ package dev.reknit.runtime.hedge;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.internal.UnfinishedWork;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,10 @@ final class HedgeLayer implements Layer {
 
     @Override
     public Invoker within(Invoker attempt) {
-        return (self, arguments) -> new Race(policy, run, () -> attempt.invoke(self, arguments)).run();
+        UnfinishedWork work = run.unfinishedWork();
+        return (self, arguments) -> policy.leavesCallersThread()
+                ? new DetachedRace(policy, run, work, () -> attempt.invoke(self, arguments)).run()
+                : new Race(policy, run, work, () -> attempt.invoke(self, arguments)).run();
     }
 
     @Override

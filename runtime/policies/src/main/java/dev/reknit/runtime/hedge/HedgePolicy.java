@@ -3,6 +3,7 @@ package dev.reknit.runtime.hedge;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Hedge;
+import dev.reknit.TimeoutMode;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Layer;
@@ -15,6 +16,7 @@ import dev.reknit.runtime.event.Event.HedgeStarted;
 import dev.reknit.runtime.event.Event.HedgeWon;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.HedgeMeters;
+import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.time.Nanos;
 import java.util.List;
@@ -36,6 +38,8 @@ final class HedgePolicy implements Policy {
     private final HedgeMeters meters;
     private final BudgetShare budget;
     private final Clock clock;
+    private final TimeoutMode mode;
+    private final AttemptThreads threads;
 
     HedgePolicy(Hedge hedge, PlanContext context) {
         numbers = HedgeNumbers.of(hedge);
@@ -54,6 +58,8 @@ final class HedgePolicy implements Policy {
         meters = new HedgeMeters(context.meters());
         budget = BudgetShare.of(context, name(), hedge.budget(), numbers.budget());
         clock = context.environment().clock();
+        mode = hedge.mode();
+        threads = AttemptThreads.of(context, hedge.executor());
     }
 
     @Override
@@ -84,6 +90,20 @@ final class HedgePolicy implements Policy {
         budget.activate();
     }
 
+    AttemptThreads threads() {
+        return threads;
+    }
+
+    /** Returns whether the first attempt of a blocking call runs on another thread, too. */
+    boolean leavesCallersThread() {
+        return mode != TimeoutMode.INTERRUPT;
+    }
+
+    /** Returns whether the slower attempt is interrupted or cancelled. */
+    boolean stopsLoser() {
+        return mode != TimeoutMode.DETACH;
+    }
+
     /** Whether the wait depends on how long calls take. */
     boolean observes() {
         return numbers.quantile() > 0;
@@ -108,7 +128,10 @@ final class HedgePolicy implements Policy {
 
     /** Whether a second attempt may be started; tells of it. */
     boolean mayStart(Run run, long waitedNanos) {
-        if (run.readsOnce() || !run.permits(Repeat.IF_IDEMPOTENT) || !budget.withdraw(run.environment())) {
+        if (run.readsOnce()
+                || !threads.hasRoom()
+                || !run.permits(Repeat.IF_IDEMPOTENT)
+                || !budget.withdraw(run.environment())) {
             return false;
         }
         hedging.start();

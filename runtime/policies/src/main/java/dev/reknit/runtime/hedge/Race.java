@@ -1,9 +1,13 @@
 package dev.reknit.runtime.hedge;
 
+import dev.reknit.BulkheadException;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Suppressed;
+import dev.reknit.runtime.internal.Interrupts;
+import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Race {
     private final HedgePolicy policy;
     private final Run run;
+    private final @Nullable UnfinishedWork work;
     private final CapturedContext.Task attempt;
     private final DetachedAttempt rival;
     private final Thread caller = Thread.currentThread();
@@ -27,7 +32,11 @@ final class Race {
     private boolean won;
     private boolean ended;
 
-    Race(HedgePolicy policy, Run run, CapturedContext.Task attempt) {
+    /** Whether the interrupt flag of the caller was set by this race. */
+    private boolean interrupted;
+
+    Race(HedgePolicy policy, Run run, @Nullable UnfinishedWork work, CapturedContext.Task attempt) {
+        this.work = work;
         this.policy = policy;
         this.run = run;
         this.attempt = attempt;
@@ -48,7 +57,7 @@ final class Race {
         timer.cancel();
         boolean lost = end();
         boolean answered = HedgePolicy.wins(run, value, failure);
-        if (lost || (!answered && isStarted() && !(failure instanceof InterruptedException))) {
+        if (lost || (!answered && isStarted() && !Interrupts.isReportedBy(failure))) {
             return ofRival(value, failure);
         }
         if (isStarted()) {
@@ -59,7 +68,9 @@ final class Race {
         if (answered) {
             policy.took(now() - startNanos);
         }
-        rival.interrupt();
+        if (isStarted()) {
+            policy.threads().abandon(rival, true);
+        }
         return outcome(value, failure);
     }
 
@@ -69,20 +80,28 @@ final class Race {
             if (ended || !policy.mayStart(run, waited)) {
                 return;
             }
+            try {
+                policy.threads().start(rival);
+            } catch (BulkheadException | RefusedCallException noThread) {
+                return; // The first attempt goes on alone.
+            }
             started = true;
+            if (work != null) {
+                work.add(rival);
+            }
         }
         rival.whenComplete((value, failure) -> {
             if (HedgePolicy.wins(run, value, failure)) {
                 win();
             }
         });
-        rival.startNow();
     }
 
     /** The rival has a result. The lock keeps the interrupt from reaching what the caller does after the race. */
     private synchronized void win() {
         if (!ended) {
             won = true;
+            interrupted = !caller.isInterrupted();
             caller.interrupt();
         }
     }
@@ -90,7 +109,7 @@ final class Race {
     /** The caller's attempt has ended; whether the rival has won. */
     private synchronized boolean end() {
         ended = true;
-        if (won) {
+        if (interrupted) {
             boolean ours = Thread.interrupted();
         }
         return won;
@@ -110,7 +129,8 @@ final class Race {
             secondFailure = failed.getCause() == null ? failed : failed.getCause();
         } catch (InterruptedException stop) {
             policy.meters().ended(false);
-            rival.interrupt();
+            policy.threads().abandon(rival, true);
+            Interrupts.restoreUnlessDeclared(run.method().method(), stop);
             if (failure != null) {
                 Suppressed.add(stop, failure);
             }

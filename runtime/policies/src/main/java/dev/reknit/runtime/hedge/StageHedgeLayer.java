@@ -1,8 +1,11 @@
 package dev.reknit.runtime.hedge;
 
 import dev.reknit.runtime.Admission;
+import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.Stages;
+import dev.reknit.runtime.internal.UnfinishedWork;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,35 @@ final class StageHedgeLayer implements Layer {
             policy.meters().ended();
             return stage;
         }
-        return new StageRace(policy, run, stage).begun();
+        UnfinishedWork work = policy.stopsLoser() ? null : run.unfinishedWork();
+        if (work != null) {
+            work.add(stage);
+        }
+        return new StageRace(policy, run, stage, new StageAttempts(policy, run, run.carried(), work)).begun();
+    }
+
+    private record StageAttempts(
+            HedgePolicy policy,
+            Run run,
+            CapturedContext carried,
+            @Nullable UnfinishedWork work) implements StageRace.Attempts {
+        @Override
+        public CompletionStage<?> startRival() throws Throwable {
+            Object result = carried.run(run::again);
+            CompletionStage<?> rival =
+                    result instanceof CompletionStage<?> stage ? stage : CompletableFuture.completedFuture(result);
+            if (work != null) {
+                work.add(rival);
+            }
+            return rival;
+        }
+
+        @Override
+        public void stop(CompletionStage<?> attempt) {
+            if (policy.stopsLoser()) {
+                Stages.cancel(attempt, true);
+            }
+        }
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.hedge;
 
-import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.Suppressed;
@@ -18,7 +17,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     private final HedgePolicy policy;
     private final Run run;
     private final CompletionStage<?> first;
-    private final CapturedContext carried;
+    private final Attempts attempts;
     private final long startNanos;
     private @Nullable Cancellable timer;
 
@@ -30,11 +29,21 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
 
     private record Outcome(@Nullable Object value, @Nullable Throwable failure) {}
 
-    StageRace(HedgePolicy policy, Run run, CompletionStage<?> first) {
+    /** Starts and stops the attempts of a race. */
+    interface Attempts {
+        /** Starts the second attempt; returns null if there is no thread for it. */
+        @Nullable
+        CompletionStage<?> startRival() throws Throwable;
+
+        /** Stops waiting for an attempt, which may have ended. */
+        void stop(CompletionStage<?> attempt);
+    }
+
+    StageRace(HedgePolicy policy, Run run, CompletionStage<?> first, Attempts attempts) {
         this.policy = policy;
         this.run = run;
         this.first = first;
-        this.carried = run.carried();
+        this.attempts = attempts;
         this.startNanos = now();
     }
 
@@ -59,19 +68,40 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         }
         CompletionStage<?> second;
         try {
-            Object result = carried.run(run::again);
-            second = result instanceof CompletionStage<?> stage ? stage : CompletableFuture.completedFuture(result);
+            second = attempts.startRival();
         } catch (Throwable thrown) {
             second = CompletableFuture.failedFuture(thrown);
+        }
+        if (second == null) {
+            goOnAlone();
+            return;
         }
         CompletionStage<?> begun = second;
         synchronized (this) {
             rival = begun;
         }
         if (isDone()) {
-            Stages.cancel(begun, true);
+            attempts.stop(begun);
         }
         begun.whenComplete((value, thrown) -> ended(begun, value, thrown));
+    }
+
+    /** The rival could not be started. A failure of the first attempt may have been waiting for it. */
+    private void goOnAlone() {
+        Outcome waiting;
+        synchronized (this) {
+            starting = false;
+            waiting = failure;
+        }
+        if (waiting != null && completeWith(waiting)) {
+            count(false);
+        }
+    }
+
+    private void stop(@Nullable CompletionStage<?> attempt) {
+        if (attempt != null) {
+            attempts.stop(attempt);
+        }
     }
 
     /** One of the two has ended. */
@@ -84,7 +114,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
                 if (stage != first) {
                     policy.won(run);
                 }
-                Stages.cancel(stage == first ? rivalIfAny() : first, true);
+                stop(stage == first ? rivalIfAny() : first);
             }
             return;
         }
@@ -139,8 +169,8 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         if (completeExceptionally(new CancellationException())) {
             count(false);
             stopTimer();
-            Stages.cancel(first, true);
-            Stages.cancel(rivalIfAny(), true);
+            stop(first);
+            stop(rivalIfAny());
         }
         return isCancelled();
     }

@@ -28,10 +28,10 @@ final class FixedLimit implements Limit {
     }
 
     @Override
-    public long take(Clock clock) {
+    public long take(int permits, Clock clock) {
         while (true) {
             Window window = current;
-            if (window.take()) {
+            if (permits == 1 ? window.take() : window.take(permits)) {
                 return TAKEN;
             }
             if (window.isSealed()) {
@@ -47,7 +47,7 @@ final class FixedLimit implements Limit {
             boolean clockWentBack = window.nanos > 0 && elapsed < 0;
             if (clockWentBack) {
                 CURRENT.compareAndSet(this, window, window.movedTo(now));
-            } else if (CURRENT.compareAndSet(this, window, window.next(now, settings))) {
+            } else if (CURRENT.compareAndSet(this, window, window.next(now, settings, permits))) {
                 return TAKEN;
             }
         }
@@ -130,6 +130,15 @@ final class FixedLimit implements Limit {
             return left > 0 && (int) LEFT.getAndAdd(this, -1) > 0;
         }
 
+        boolean take(int permits) {
+            for (int seen = left; seen >= permits; seen = left) {
+                if (LEFT.compareAndSet(this, seen, seen - permits)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         boolean isSealed() {
             return left < SEALED / 2;
         }
@@ -138,15 +147,20 @@ final class FixedLimit implements Limit {
             return given - Math.max(0, left);
         }
 
-        /** The one after, with one permit taken. */
-        Window next(long now, RateLimitSettings settings) {
+        /** The one after, with the permits of one call taken. */
+        Window next(long now, RateLimitSettings settings, int permits) {
             return new Window(
-                    now, settings.windowNanos(), acceptedBefore + given, 0, settings.value(), settings.value() - 1);
+                    now,
+                    settings.windowNanos(),
+                    acceptedBefore + taken(),
+                    0,
+                    settings.value(),
+                    Math.max(0, settings.value() - permits));
         }
 
         /** The same, used up, as if it had begun later. */
         Window movedTo(long now) {
-            return new Window(now, nanos, acceptedBefore + given, takenBefore + given, 0, 0);
+            return new Window(now, nanos, acceptedBefore + taken(), takenBefore + given, 0, 0);
         }
 
         /** The same with other settings; this one has no permits any longer. */

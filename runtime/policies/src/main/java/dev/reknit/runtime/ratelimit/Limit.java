@@ -16,12 +16,17 @@ interface Limit {
      * @param clock is read when the decision takes it, not always
      * @return {@link #TAKEN}, or how many nanoseconds to wait, 1 or more, until a call may be let in
      */
-    long take(Clock clock);
+    default long take(Clock clock) {
+        return take(1, clock);
+    }
+
+    /** As {@link #take(Clock)}, for a call that needs several permits: it gets all or none. More than the limit count as the limit. */
+    long take(int permits, Clock clock);
 
     /** Goes on by other settings of the same type; what was let in counts on. Not to be called by two threads at a time. */
     void adopt(RateLimitSettings settings, Clock clock);
 
-    /** How many calls were ever let in. Exact while there are none. */
+    /** How many permits were ever taken. Exact while there are none. */
     long accepted();
 
     /** Returns whether no earlier call restricts later ones, so that a new limit can replace this one. */

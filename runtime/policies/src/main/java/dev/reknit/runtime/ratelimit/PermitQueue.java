@@ -17,13 +17,19 @@ final class PermitQueue {
     private final RateLimiter limiter;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final Map<CompletableFuture<Long>, Long> deadlines = new LinkedHashMap<>();
+    private final Map<CompletableFuture<Long>, Waiting> waiting = new LinkedHashMap<>();
+
+    /** The permits that all waiting calls need. */
+    private long needed;
+
     private volatile boolean empty = true;
     private Cancellable timer = () -> {};
     private long nextPermitNanos;
 
     /** No deadline is earlier. */
     private long earliestNanos;
+
+    private record Waiting(int permits, long deadline) {}
 
     PermitQueue(RateLimiter limiter, Clock clock, Scheduler scheduler) {
         this.limiter = limiter;
@@ -40,11 +46,15 @@ final class PermitQueue {
      *
      * @param request has no dependents yet, which would run under the lock; cancel it to leave the queue
      */
-    void add(CompletableFuture<Long> request, long maxWaitNanos) {
+    void add(CompletableFuture<Long> request, int permits, long maxWaitNanos) {
         long now = clock.nanoTime();
         long wait = empty
-                ? limiter.poll()
-                : Math.max(1, nextPermitNanos - now + limiter.settings().backlogNanos(deadlines.size()));
+                ? limiter.poll(permits)
+                : Math.max(
+                        1,
+                        nextPermitNanos
+                                - now
+                                + limiter.settings().backlogNanos(waiting.size(), needed - nextPermits() + permits));
         if (wait == Limit.TAKEN || wait > maxWaitNanos) {
             if (wait != Limit.TAKEN) {
                 limiter.count(false);
@@ -59,7 +69,8 @@ final class PermitQueue {
         if (empty) {
             wakeAfter(wait, now);
         }
-        deadlines.put(request, deadline);
+        waiting.put(request, new Waiting(permits, deadline));
+        needed += permits;
         empty = false;
         var unused = request.whenComplete((outcome, cancelled) -> withdraw(request));
     }
@@ -70,7 +81,7 @@ final class PermitQueue {
             timer.cancel();
             while (!empty) {
                 long now = clock.nanoTime();
-                long wait = limiter.poll();
+                long wait = limiter.poll(nextPermits());
                 if (wait != Limit.TAKEN) {
                     wakeAfter(wait, now);
                     if (earliestNanos - nextPermitNanos < 0) {
@@ -78,9 +89,13 @@ final class PermitQueue {
                     }
                     return;
                 }
-                finish(deadlines.keySet().iterator().next(), Limit.TAKEN);
+                finish(waiting.keySet().iterator().next(), Limit.TAKEN);
             }
         }
+    }
+
+    private int nextPermits() {
+        return waiting.values().iterator().next().permits();
     }
 
     private void wakeAfter(long wait, long now) {
@@ -90,7 +105,8 @@ final class PermitQueue {
 
     private void expire(long wait) {
         earliestNanos = nextPermitNanos + RateLimitNumbers.LONGEST_NANOS;
-        new LinkedHashMap<>(deadlines).forEach((request, deadline) -> {
+        new LinkedHashMap<>(waiting).forEach((request, call) -> {
+            long deadline = call.deadline();
             if (deadline - nextPermitNanos < 0) {
                 limiter.count(false);
                 finish(request, wait);
@@ -108,7 +124,9 @@ final class PermitQueue {
 
     private void withdraw(CompletableFuture<Long> request) {
         synchronized (limiter) {
-            if (deadlines.remove(request) != null && deadlines.isEmpty()) {
+            Waiting left = waiting.remove(request);
+            needed -= left == null ? 0 : left.permits();
+            if (left != null && waiting.isEmpty()) {
                 empty = true;
                 timer.cancel();
             }

@@ -121,6 +121,7 @@ final class RateLimitLayer implements Layer {
 
     @Override
     public long after() {
+        policy.ended(run);
         return PASS;
     }
 

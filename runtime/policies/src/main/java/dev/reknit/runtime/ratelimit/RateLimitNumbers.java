@@ -17,6 +17,10 @@ public record RateLimitNumbers(
     /** Longer windows are of no use, and times that far apart cannot be told from earlier ones. */
     static final long LONGEST_NANOS = Nanos.of(36_525, ChronoUnit.DAYS);
 
+    /** The values that {@code permitsParameter} may have. */
+    public static final String WEIGHTS =
+            "-1 (none), or the index of a parameter that is an int, a long, an array, a collection or a map";
+
     private static final int MOST_ROLLING = 1_000_000;
     private static final long SHORTEST_PERMIT_NANOS = 1_000;
 
@@ -77,6 +81,22 @@ public record RateLimitNumbers(
         }
         if (shared && value > Nanos.of(window, windowUnit)) {
             found.add(new Violation("value", Integer.toString(value), "at most one per nanosecond with shared = true"));
+        }
+        return found;
+    }
+
+    /** Checks the attributes for weights and pauses. */
+    public List<Violation> violations(long permits, long permitsParameter, boolean shared, boolean pauses) {
+        List<Violation> found = new ArrayList<>();
+        if (permits < 1 || permits > Math.max(1, value)) {
+            found.add(new Violation("permits", Long.toString(permits), "1 to value, which is " + value));
+        }
+        if (permitsParameter < -1) {
+            found.add(new Violation("permitsParameter", Long.toString(permitsParameter), WEIGHTS));
+        }
+        if (shared && pauses) {
+            found.add(new Violation(
+                    "pauseOnRetryAfter", "true", "false with shared = true, since other processes would not pause"));
         }
         return found;
     }

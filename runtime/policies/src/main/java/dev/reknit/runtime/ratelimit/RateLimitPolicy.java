@@ -3,10 +3,12 @@ package dev.reknit.runtime.ratelimit;
 import dev.reknit.OnOutage;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitException;
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Detour;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Limits how often a method is called. Calls that wait, or ask a back end, go through {@link RateLimitLayer}. */
@@ -32,6 +35,8 @@ final class RateLimitPolicy implements Policy {
     private final long maxWaitNanos;
     private final int maxKeys;
     private final boolean shared;
+    private final Weight weight;
+    private final boolean pauses;
     private final RateLimit limit;
     private final Site site;
     private final Environment environment;
@@ -46,6 +51,8 @@ final class RateLimitPolicy implements Policy {
         maxWaitNanos = Math.min(RateLimitNumbers.LONGEST_NANOS, Nanos.of(limit.maxWait(), limit.maxWaitUnit()));
         maxKeys = limit.maxKeys();
         shared = limit.shared();
+        weight = Weight.of(limit, context.method());
+        pauses = limit.pauseOnRetryAfter();
         site = context.method().site();
         environment = context.environment();
         state = scope.isKeyed()
@@ -62,7 +69,7 @@ final class RateLimitPolicy implements Policy {
 
     @Override
     public void activate() {
-        scope.announce(List.of(settings, shared));
+        scope.announce(List.of(settings, shared, pauses));
         if (state instanceof KeyedLimiters keys) {
             keys.adopt(settings);
         } else {
@@ -74,11 +81,11 @@ final class RateLimitPolicy implements Policy {
     /** Each case has its own class, so that a call site compiles only the one that it uses. */
     @Override
     public Admission admission() {
-        if (shared) {
+        if (shared || !weight.isConstant()) {
             return Admission.DETOUR;
         }
-        if (maxWaitNanos > 0) {
-            return new Waiting(this);
+        if (maxWaitNanos > 0 || weight.permits() > 1) {
+            return new Waiting(this, weight.permits());
         }
         return state instanceof KeyedLimiters keys
                 ? new Keyed(this, scope, keys)
@@ -117,13 +124,14 @@ final class RateLimitPolicy implements Policy {
 
     /** Requests a local permit; see {@link PermitQueue#add}. */
     CompletableFuture<Long> request(Run run, long waitLimitNanos) {
+        int permits = permits(run);
         if (maxWaitNanos == 0) {
-            return CompletableFuture.completedFuture(take(run.self(), run.key()));
+            return CompletableFuture.completedFuture(take(run.self(), run.key(), permits));
         }
         CompletableFuture<Long> request = new CompletableFuture<>();
         boolean queued;
         do {
-            queued = limiter(run.self(), run.key()).enqueue(request, waitLimitNanos, environment.scheduler());
+            queued = limiter(run.self(), run.key()).enqueue(request, permits, waitLimitNanos, environment.scheduler());
         } while (!queued);
         return request;
     }
@@ -138,7 +146,33 @@ final class RateLimitPolicy implements Policy {
                 Duration.ofNanos(now.windowNanos()),
                 now.type(),
                 Duration.ofNanos(waitLimitNanos));
-        return RateLimitStores.of(environment).reserve(request, site);
+        return RateLimitStores.of(environment).reserve(request, permits(run), site);
+    }
+
+    private int permits(Run run) {
+        long permits = weight.of(run.arguments());
+        int value = state.settings().value();
+        if (permits > value) {
+            throw new RefusedCallException(scope + ": the call needs " + permits + " permits, and a window has " + value
+                    + "; split the call, or raise value");
+        }
+        return (int) permits;
+    }
+
+    /** Pauses the limit if the outcome of an attempt asks for a delay. */
+    void ended(Run run) {
+        Throwable failure = run.failure();
+        // The delay of another local limit is no request of the callee.
+        if (!pauses || (failure != null && FailureMatcher.isCausedBy(failure, RateLimitException.class))) {
+            return;
+        }
+        long nanos = Math.min(
+                RateLimitNumbers.LONGEST_NANOS,
+                TimeUnit.NANOSECONDS.convert(run.verdict().delay()));
+        RateLimiter limiter;
+        do {
+            limiter = nanos == 0 ? null : find(run.self(), run.key());
+        } while (limiter != null && !limiter.pause(nanos));
     }
 
     /** Counts an attempt that has its permit, or throws its rejection. */
@@ -147,14 +181,19 @@ final class RateLimitPolicy implements Policy {
         meters.asked(true);
     }
 
-    private long take(@Nullable Object self, @Nullable Object key) {
+    private long take(@Nullable Object self, @Nullable Object key, int permits) {
         while (true) {
             RateLimiter limiter = limiter(self, key);
-            long wait = limiter.take();
+            long wait = limiter.take(permits);
             if (!limiter.isRetired()) {
                 return wait;
             }
         }
+    }
+
+    /** Returns the limiter of a call; null if there are too many keys. */
+    private @Nullable RateLimiter find(@Nullable Object self, @Nullable Object key) {
+        return state instanceof KeyedLimiters keys ? keys.of(scope.key(self, key), maxKeys) : (RateLimiter) state;
     }
 
     private RateLimiter limiter(@Nullable Object self, @Nullable Object key) {
@@ -175,8 +214,10 @@ final class RateLimitPolicy implements Policy {
             String spacing =
                     now.minSpacingNanos() == 0 ? "" : ", or less than " + Nanos.text(now.minSpacingNanos()) + " apart";
             throw rejection(
-                    "more than " + now.value() + " calls per " + Nanos.text(now.windowNanos()) + scope.qualifier()
-                            + spacing,
+                    "more than " + now.value()
+                            + (weight.isConstant() && weight.permits() == 1 ? " calls per " : " permits per ")
+                            + Nanos.text(now.windowNanos()) + scope.qualifier() + spacing
+                            + (pauses ? ", or the callee has asked for a pause" : ""),
                     wait,
                     maxWaitNanos == 0 ? ", or raise value" : ", or raise value or maxWait");
         }
@@ -206,7 +247,7 @@ final class RateLimitPolicy implements Policy {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             if (!limiter.takeQuickly()) {
-                policy.check(limiter.take());
+                policy.check(limiter.take(1));
             }
             return QUIET;
         }
@@ -216,17 +257,18 @@ final class RateLimitPolicy implements Policy {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             if (!keys.takeQuickly(scope.key(self, key))) {
-                policy.check(policy.take(self, key));
+                policy.check(policy.take(self, key, 1));
             }
             return QUIET;
         }
     }
 
-    private record Waiting(RateLimitPolicy policy) implements Consuming {
+    /** For calls that may wait, or take several permits. */
+    private record Waiting(RateLimitPolicy policy, int permits) implements Consuming {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             RateLimiter limiter = policy.limiter(self, key);
-            if (limiter.hasWaiters() || limiter.poll() != Limit.TAKEN || limiter.isRetired()) {
+            if (limiter.hasWaiters() || limiter.poll(permits) != Limit.TAKEN || limiter.isRetired()) {
                 throw Detour.TAKEN;
             }
             return QUIET;

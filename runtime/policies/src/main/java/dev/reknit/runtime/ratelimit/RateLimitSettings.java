@@ -24,6 +24,12 @@ record RateLimitSettings(int value, long windowNanos, long minSpacingNanos, Rate
                 RateLimitNumbers.of(limit).violations(limit.maxWait(), limit.maxKeys(), limit.shared(), limit.name()),
                 "RateLimit",
                 "");
+        Violation.refuseAny(
+                RateLimitNumbers.of(limit)
+                        .violations(
+                                limit.permits(), limit.permitsParameter(), limit.shared(), limit.pauseOnRetryAfter()),
+                "RateLimit",
+                "");
         return new RateLimitSettings(
                 limit.value(),
                 Nanos.of(limit.window(), limit.windowUnit()),
@@ -31,11 +37,11 @@ record RateLimitSettings(int value, long windowNanos, long minSpacingNanos, Rate
                 limit.type());
     }
 
-    /** Returns a lower bound of the time between the next permit and the one that follows {@code ahead} others. */
-    long backlogNanos(int ahead) {
+    /** Returns a lower bound of the time that further calls, which need a number of permits in all, take after the next. */
+    long backlogNanos(int calls, long ahead) {
         double byRate =
                 type == RateLimitType.SMOOTH ? (double) ahead * permitNanos() : (double) (ahead / value) * windowNanos;
-        return (long) Math.min(RateLimitNumbers.LONGEST_NANOS, Math.max(byRate, (double) ahead * minSpacingNanos));
+        return (long) Math.min(RateLimitNumbers.LONGEST_NANOS, Math.max(byRate, (double) calls * minSpacingNanos));
     }
 
     /** The time in which one permit comes, if they come evenly; rounded up, so that they do not come too fast. */

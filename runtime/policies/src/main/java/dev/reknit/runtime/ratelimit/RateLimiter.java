@@ -30,6 +30,11 @@ public final class RateLimiter implements RateLimitState {
     /** Set while {@link #retire} decides, and for good if it succeeds. */
     private volatile boolean retiring;
 
+    /** Whether the callee has asked for a pause that may not be over. Written under the lock, after its end. */
+    private volatile boolean paused;
+
+    private volatile long pausedUntilNanos;
+
     RateLimiter(RateLimitSettings settings, Clock clock) {
         this(settings, clock, false);
     }
@@ -67,8 +72,8 @@ public final class RateLimiter implements RateLimitState {
      *
      * @return {@link Limit#TAKEN}, or how many nanoseconds to wait, 1 or more, until a call may be let in
      */
-    long take() {
-        long wait = limit.take(clock);
+    long take(int permits) {
+        long wait = poll(permits);
         if (wait != Limit.TAKEN) {
             rejected.increment();
         }
@@ -76,8 +81,32 @@ public final class RateLimiter implements RateLimitState {
     }
 
     /** Like {@link #take}, but does not count a rejection. */
-    long poll() {
-        return limit.take(clock);
+    long poll(int permits) {
+        long pause = paused ? pauseLeftNanos() : 0;
+        return pause > 0 ? pause : limit.take(permits, clock);
+    }
+
+    /** Gives out no permit for a time, unless a longer pause is under way. Returns false if this limiter is retired. */
+    synchronized boolean pause(long nanos) {
+        if (!retiring && nanos > pauseLeftNanos()) {
+            pausedUntilNanos = clock.nanoTime() + nanos;
+            paused = true;
+            fixed = null;
+            PermitQueue waiting = queue;
+            if (waiting != null) {
+                waiting.drain();
+            }
+        }
+        return !retiring;
+    }
+
+    private synchronized long pauseLeftNanos() {
+        long left = paused ? pausedUntilNanos - clock.nanoTime() : 0;
+        if (paused && left <= 0) {
+            paused = false;
+            fixed = limit instanceof FixedLimit quick ? quick : null;
+        }
+        return Math.max(0, left);
     }
 
     boolean hasWaiters() {
@@ -86,13 +115,13 @@ public final class RateLimiter implements RateLimitState {
     }
 
     /** Queues a request as {@link PermitQueue#add} does. Returns false if this limiter is retired. */
-    synchronized boolean enqueue(CompletableFuture<Long> request, long maxWaitNanos, Scheduler scheduler) {
+    synchronized boolean enqueue(CompletableFuture<Long> request, int permits, long maxWaitNanos, Scheduler scheduler) {
         if (retiring) {
             return false;
         }
         PermitQueue known = queue != null ? queue : new PermitQueue(this, clock, scheduler);
         queue = known;
-        known.add(request, maxWaitNanos);
+        known.add(request, permits, maxWaitNanos);
         return true;
     }
 
@@ -102,7 +131,7 @@ public final class RateLimiter implements RateLimitState {
      */
     synchronized boolean retire() {
         retiring = true;
-        retiring = !hasWaiters() && limit.isIdle(clock.nanoTime());
+        retiring = !hasWaiters() && pauseLeftNanos() == 0 && limit.isIdle(clock.nanoTime());
         return retiring;
     }
 
@@ -145,11 +174,11 @@ public final class RateLimiter implements RateLimitState {
             case SMOOTH -> new SmoothLimit(by, keyed ? by.value() : 1, clock);
         };
         boolean spaced = by.minSpacingNanos() > 0;
-        fixed = !spaced && plain instanceof FixedLimit quick ? quick : null;
+        fixed = !spaced && !paused && plain instanceof FixedLimit quick ? quick : null;
         return spaced ? new SpacedLimit(plain, by) : plain;
     }
 
-    /** How many calls were ever let in. Exact while there are none. */
+    /** How many permits were ever taken. Exact while there are none. */
     @Override
     public long acceptedTotal() {
         return acceptedBefore + limit.accepted();

@@ -22,13 +22,42 @@ final class RollingLimit implements Limit {
     /** The size of the ring, if the limit is not lower. It doubles when more calls than that fall into one window. */
     private int capacity;
 
+    /** Set by the first call that needs several permits. All calls then take the lock, so that none gets in between. */
+    private volatile boolean weighted;
+
     RollingLimit(RateLimitSettings settings, int capacity) {
         this.capacity = capacity;
         current = new Ring(settings, capacity, 0);
     }
 
     @Override
-    public long take(Clock clock) {
+    public long take(int permits, Clock clock) {
+        return permits == 1 && !weighted ? takeOne(clock) : takeAll(permits, clock);
+    }
+
+    private synchronized long takeAll(int wanted, Clock clock) {
+        weighted = true;
+        Ring ring = current;
+        int permits = Math.min(wanted, ring.settings.value());
+        // The latest turn that must have left the window. One that the ring has dropped has left it.
+        long back = ring.settings.value() - permits + 1L;
+        if (back <= Math.min(ring.head, ring.size())) {
+            long elapsed = Ring.between(ring.word(ring.head - back), clock.nanoTime());
+            if (elapsed < 0) {
+                clockWentBack(ring, clock);
+            }
+            if (elapsed < ring.settings.windowNanos()) {
+                return ring.settings.windowNanos() - Math.max(0, elapsed);
+            }
+        }
+        long wait = TAKEN;
+        for (int i = 0; i < permits && wait == TAKEN; i++) {
+            wait = takeOne(clock);
+        }
+        return wait;
+    }
+
+    private long takeOne(Clock clock) {
         while (true) {
             Ring ring = current;
             long turn = ring.head;

@@ -20,7 +20,7 @@ final class SmoothLimit implements Limit {
     }
 
     @Override
-    public long take(Clock clock) {
+    public long take(int permits, Clock clock) {
         while (true) {
             Bucket bucket = current;
             long full = bucket.full.get();
@@ -35,10 +35,11 @@ final class SmoothLimit implements Limit {
                 // The clock went back: nothing takes longer than to fill an empty bucket.
                 missing = bucket.fillNanos;
             }
-            long wait = missing + bucket.permitNanos - bucket.fillNanos;
+            long cost = bucket.permitNanos * Math.min(permits, bucket.capacity);
+            long wait = missing + cost - bucket.fillNanos;
             if (wait <= 0) {
-                if (bucket.full.compareAndSet(full, Bucket.time(now + missing + bucket.permitNanos))) {
-                    accepted.increment();
+                if (bucket.full.compareAndSet(full, Bucket.time(now + missing + cost))) {
+                    accepted.add(permits);
                     return TAKEN;
                 }
             } else if (full - now <= bucket.fillNanos || bucket.full.compareAndSet(full, Bucket.time(now + missing))) {
@@ -78,9 +79,11 @@ final class SmoothLimit implements Limit {
         /** How long all take. */
         final long fillNanos;
 
+        final int capacity;
         final AtomicLong full;
 
         Bucket(RateLimitSettings settings, double permits, long now) {
+            capacity = settings.value();
             permitNanos = settings.permitNanos();
             fillNanos = permitNanos * settings.value();
             full = new AtomicLong(time(now + fillNanos - (long) (permits * permitNanos)));

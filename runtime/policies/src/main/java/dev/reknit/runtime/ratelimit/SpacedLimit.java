@@ -21,18 +21,18 @@ final class SpacedLimit implements Limit {
     }
 
     @Override
-    public long take(Clock clock) {
+    public long take(int permits, Clock clock) {
         // Spares those who come too soon the lock.
         long wait = tooSoon(clock);
-        return wait > 0 ? wait : takeAlone(clock);
+        return wait > 0 ? wait : takeAlone(permits, clock);
     }
 
-    private synchronized long takeAlone(Clock clock) {
+    private synchronized long takeAlone(int permits, Clock clock) {
         long wait = tooSoon(clock);
         if (wait > 0) {
             return wait;
         }
-        wait = limit.take(clock);
+        wait = limit.take(permits, clock);
         if (wait == TAKEN) {
             last = clock.nanoTime();
             any = true;

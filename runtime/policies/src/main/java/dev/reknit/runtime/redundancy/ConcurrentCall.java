@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.BulkheadException;
 import dev.reknit.Strategy;
 import dev.reknit.TimeoutException;
 import dev.reknit.Verdict;
@@ -10,11 +11,12 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Stages;
 import dev.reknit.runtime.event.InstanceEvent;
+import dev.reknit.runtime.internal.Interrupts;
+import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
@@ -92,10 +94,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             throw cause == null ? failed : cause;
         } catch (InterruptedException stop) {
             cancel(true);
-            if (Arrays.stream(failover.target().method().getExceptionTypes())
-                    .noneMatch(each -> each.isInstance(stop))) {
-                Thread.currentThread().interrupt(); // the caller will not see what is thrown for what it is
-            }
+            Interrupts.restoreUnlessDeclared(failover.target().method(), stop);
             throw stop;
         }
     }
@@ -187,14 +186,20 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     void prepare(Choice choice, long limitNanos, CapturedContext.Task task, Consumer<@Nullable Throwable> then) {
         DetachedAttempt work = new DetachedAttempt(carried, task);
         CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
+        choice.begun();
+        try {
+            threads(choice).start(work);
+        } catch (RuntimeException noThread) {
+            work.completeExceptionally(noThread);
+            outcome.complete(noThread);
+        }
         Cancellable timer = environment.scheduler().schedule(limitNanos, () -> {
             outcome.complete(new TimeoutException(
                     plan.site() + ": " + choice.name() + " took longer than " + Nanos.text(limitNanos)
                             + " to get the state; raise Redundant.timeout if that is normal",
                     Duration.ofNanos(limitNanos)));
-            work.interrupt();
+            threads(choice).abandon(work, true);
         });
-        choice.begun();
         work.whenComplete((none, failure) -> {
             choice.ended();
             timer.cancel();
@@ -205,7 +210,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 then.accept(failure);
             }
         }));
-        work.start();
+    }
+
+    private AttemptThreads threads(Choice choice) {
+        return AttemptThreads.of(environment, plan.site(), choice.record().threads);
     }
 
     List<Attempt> running() {
@@ -296,6 +304,16 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         judge(attempt, null, new FailedAttempt(Fault.HUNG, failure, Verdict.TRANSIENT, null));
     }
 
+    /** An instance got no thread, usually because its earlier calls hang. Others are tried, whatever {@code failOn} says. */
+    private void notStarted(Attempt attempt, RuntimeException reason) throws Throwable {
+        if (!(reason instanceof BulkheadException)) {
+            throw reason;
+        }
+        if (attempt.settle()) {
+            judge(attempt, null, new FailedAttempt(Fault.HUNG, reason, Verdict.NOT_EXECUTED, null));
+        }
+    }
+
     /** An instance takes long, so another is asked as well. */
     private void slow(Attempt attempt) {
         if (attempt.settled
@@ -366,7 +384,15 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             if (election == null && failover.target().asynchronous()) {
                 keep(failover.watchDeadline(choice));
             }
-            CompletionStage<?> own = call();
+            CompletionStage<?> own;
+            try {
+                own = call();
+            } catch (RuntimeException noThread) {
+                begun = false;
+                choice.ended();
+                decide(() -> notStarted(this, noThread));
+                return;
+            }
             stage = own;
             if (left) {
                 callOff(own);
@@ -380,7 +406,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         private CompletionStage<?> call() {
             if (!failover.target().asynchronous()) {
                 DetachedAttempt attempt = new DetachedAttempt(carried, () -> failover.invoke(choice));
-                attempt.start();
+                threads(choice).start(attempt);
                 return attempt;
             }
             try {
@@ -434,9 +460,9 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             return true;
         }
 
-        private static void callOff(CompletionStage<?> stage) {
+        private void callOff(CompletionStage<?> stage) {
             if (stage instanceof DetachedAttempt attempt) {
-                attempt.interrupt();
+                threads(choice).abandon(attempt, true);
             } else {
                 Stages.cancel(stage, true);
             }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.redundancy;
 
 import dev.reknit.runtime.CapturedContext;
 import dev.reknit.runtime.metrics.Lifeline;
+import dev.reknit.runtime.threads.AttemptThreads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +24,9 @@ final class MemberRecord {
 
     /** The calls that are going on. */
     final AtomicInteger running = new AtomicInteger();
+
+    /** Limits the calls that were abandoned and still hold a thread. */
+    final AttemptThreads.Share threads = new AttemptThreads.Share();
 
     /** The calls of the current interval. */
     final AtomicInteger successes = new AtomicInteger();

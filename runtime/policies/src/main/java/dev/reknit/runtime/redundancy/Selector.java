@@ -39,6 +39,9 @@ record Selector(
         if (candidates.length == 1) {
             return candidates[0];
         }
+        if (weights != null && isWeightless(candidates)) {
+            return new Selector(strategy, roster, turn, key, null, random, now).pick(candidates);
+        }
         if (key != null) {
             return highest(candidates, key);
         }
@@ -49,6 +52,16 @@ record Selector(
             case LEAST_LOADED -> lessLoaded(candidates);
             case FASTEST -> fastest(candidates);
         };
+    }
+
+    /** Returns whether only backups are left, which then share the calls equally. */
+    private boolean isWeightless(int[] candidates) {
+        for (int each : candidates) {
+            if (weight(each) > 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private double weight(int index) {

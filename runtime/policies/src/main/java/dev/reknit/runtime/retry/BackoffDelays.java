@@ -17,7 +17,9 @@ record BackoffDelays(RetrySettings settings) {
     long before(int retry, Duration requested, RandomGenerator random) {
         long wait = grown(retry);
         long hint = TimeUnit.NANOSECONDS.convert(requested);
-        return hint > 0 ? Math.max(wait, hint) : withJitter(wait, random);
+        long own = between(Math.max(0, wait - jitter(wait)), plusJitter(wait), random);
+        // Callers that got the same hint must not all return at the same moment.
+        return hint > 0 ? Math.max(own, between(hint, plusJitter(hint), random)) : own;
     }
 
     /** The wait before jitter. */
@@ -45,13 +47,16 @@ record BackoffDelays(RetrySettings settings) {
         return Math.min(current, longest);
     }
 
-    private long withJitter(long wait, RandomGenerator random) {
-        long jitter = settings.jitterNanos();
-        if (jitter == 0) {
-            return wait;
-        }
-        long low = Math.max(0, wait - jitter);
-        long high = wait > Long.MAX_VALUE - 1 - jitter ? Long.MAX_VALUE - 1 : wait + jitter;
-        return low == high ? low : random.nextLong(low, high + 1);
+    private long jitter(long wait) {
+        return settings.jitterRatio() > 0 ? (long) (wait * settings.jitterRatio()) : settings.jitterNanos();
+    }
+
+    private long plusJitter(long wait) {
+        long jitter = jitter(wait);
+        return wait > Long.MAX_VALUE - 1 - jitter ? Long.MAX_VALUE - 1 : wait + jitter;
+    }
+
+    private static long between(long low, long high, RandomGenerator random) {
+        return low >= high ? low : random.nextLong(low, high + 1);
     }
 }

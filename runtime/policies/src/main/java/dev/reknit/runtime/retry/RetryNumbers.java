@@ -69,6 +69,13 @@ public record RetryNumbers(
         return found;
     }
 
+    /** Checks the proportional jitter. */
+    public static List<Violation> jitterViolations(double jitterRatio) {
+        return jitterRatio >= 0 && jitterRatio <= 1
+                ? List.of()
+                : List.of(new Violation("jitterRatio", Double.toString(jitterRatio), "0 (off) to 1"));
+    }
+
     private boolean durationExceedsDelay() {
         return Nanos.of(maxDuration, durationUnit) > Nanos.of(delay, delayUnit);
     }

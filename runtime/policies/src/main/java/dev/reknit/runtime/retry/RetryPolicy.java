@@ -37,6 +37,7 @@ final class RetryPolicy implements Policy {
     private final Environment environment;
     private final RetryMeters meters;
     private final boolean intercepted;
+    private final boolean exposesAttempt;
 
     /** Whether the annotation is for all methods of a class, so that calls of one another are one call to it. */
     private final boolean ofClass;
@@ -49,6 +50,7 @@ final class RetryPolicy implements Policy {
         intercepted = context.method().isIntercepted();
         ofClass = !context.method().isOfMethod(Retry.class);
         said = retry.hashCode();
+        exposesAttempt = retry.exposeAttempt();
         settings = RetrySettings.of(retry, context.method().annotation(Step.class) != null);
         budgetName = retry.budget();
         budget = BudgetShare.of(
@@ -66,6 +68,9 @@ final class RetryPolicy implements Policy {
 
     @Override
     public @Nullable Admission admission() {
+        if (exposesAttempt) {
+            return new ExposingLayer.FirstAttempt(new RetryAdmission(this, environment.watch()));
+        }
         return timesCalls() || again != null || budget.isLimited()
                 ? new RetryAdmission(this, environment.watch())
                 : null;
@@ -78,7 +83,8 @@ final class RetryPolicy implements Policy {
 
     @Override
     public Layer around(Run run, long ticket) {
-        return new RetryLayer(this, run, ticket);
+        RetryLayer retries = new RetryLayer(this, run, ticket);
+        return exposesAttempt ? new ExposingLayer(retries, run, ticket) : retries;
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.reknit.runtime.time.Nanos;
  * @param maxDurationNanos how long after the start a retry may begin; 0 for no limit
  * @param jitterNanos the deviation to either side
  * @param maxDelayNanos the longest wait before jitter
+ * @param jitterRatio the deviation as a share of the wait; 0 if {@code jitterNanos} applies
  */
 record RetrySettings(
         int maxRetries,
@@ -21,7 +22,8 @@ record RetrySettings(
         long jitterNanos,
         Backoff backoff,
         double factor,
-        long maxDelayNanos) {
+        long maxDelayNanos,
+        double jitterRatio) {
 
     /**
      * Reads an annotation.
@@ -35,6 +37,7 @@ record RetrySettings(
     /** The same; a step may wait longer than the default {@code maxDuration}. */
     static RetrySettings of(Retry retry, boolean step) {
         Violation.refuseAny(RetryNumbers.of(retry).violations(step), "Retry", "");
+        Violation.refuseAny(RetryNumbers.jitterViolations(retry.jitterRatio()), "Retry", "");
         boolean grows = retry.backoff() != Backoff.FIXED;
         return new RetrySettings(
                 // One attempt more than that cannot be counted, nor lived through.
@@ -44,6 +47,7 @@ record RetrySettings(
                 Nanos.of(retry.jitter(), retry.jitterDelayUnit()),
                 retry.backoff(),
                 retry.factor(),
-                grows ? Nanos.of(retry.maxDelay(), retry.delayUnit()) : Long.MAX_VALUE);
+                grows ? Nanos.of(retry.maxDelay(), retry.delayUnit()) : Long.MAX_VALUE,
+                retry.jitterRatio());
     }
 }

@@ -5,6 +5,8 @@ import dev.reknit.runtime.DetachedAttempt;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Run;
+import dev.reknit.runtime.internal.Interrupts;
+import dev.reknit.runtime.threads.AttemptThreads;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class AbandonLayer implements Layer {
     private final TimeoutPolicy policy;
+    private final AttemptThreads threads;
     private final Run run;
     private long ticket = Admission.NOT_ENTERED;
 
-    AbandonLayer(TimeoutPolicy policy, Run run) {
+    AbandonLayer(TimeoutPolicy policy, AttemptThreads threads, Run run) {
+        this.threads = threads;
         this.policy = policy;
         this.run = run;
     }
@@ -33,19 +37,18 @@ final class AbandonLayer implements Layer {
     public Invoker within(Invoker attempt) {
         return (self, arguments) -> {
             DetachedAttempt going = new DetachedAttempt(run.carried(), () -> attempt.invoke(self, arguments));
-            going.start();
+            threads.start(going);
             try {
                 return going.get();
             } catch (ExecutionException failed) {
                 throw failed.getCause();
             } catch (InterruptedException stop) {
-                if (policy.endsAttempts()) {
-                    going.interrupt();
-                } else {
-                    going.forget();
+                if (!threads.abandon(going, policy.endsAttempts())) {
+                    run.notStarted();
                 }
                 run.abandon(this, going);
                 if (leave()) {
+                    Interrupts.restoreUnlessDeclared(run.method().method(), stop);
                     throw stop;
                 }
                 throw policy.timedOut(run);

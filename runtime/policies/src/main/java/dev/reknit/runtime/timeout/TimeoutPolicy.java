@@ -17,6 +17,7 @@ import dev.reknit.runtime.event.Event.TimedOut;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.TimeoutMeters;
+import dev.reknit.runtime.threads.AttemptThreads;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.runtime.time.Watch;
 import java.lang.reflect.Modifier;
@@ -35,6 +36,7 @@ final class TimeoutPolicy implements Policy {
     private final boolean asynchronous;
     private final boolean keepsLateResults;
     private final Watch watch;
+    private final @Nullable AttemptThreads threads;
     private final TimeoutMeters meters;
 
     TimeoutPolicy(Timeout timeout, PlanContext context) {
@@ -49,6 +51,7 @@ final class TimeoutPolicy implements Policy {
         keepsLateResults = context.method() instanceof GuardedMethod woven
                 && (woven.annotation(Atomic.class) != null || woven.annotation(Journaled.class) != null);
         watch = context.environment().watch();
+        threads = mode == TimeoutMode.INTERRUPT ? null : AttemptThreads.of(context, timeout.executor());
         meters = new TimeoutMeters(context.meters());
     }
 
@@ -96,7 +99,7 @@ final class TimeoutPolicy implements Policy {
         if (asynchronous) {
             return new StageLayer(this, run, ticket);
         }
-        return mode == TimeoutMode.INTERRUPT ? new InterruptLayer(this, run, ticket) : new AbandonLayer(this, run);
+        return threads == null ? new InterruptLayer(this, run, ticket) : new AbandonLayer(this, threads, run);
     }
 
     Watch watch() {

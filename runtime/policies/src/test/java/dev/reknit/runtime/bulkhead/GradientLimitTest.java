@@ -3,8 +3,10 @@ package dev.reknit.runtime.bulkhead;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Test;
 
 /** {@link GradientLimit} in front of a simulated system, which serves so many attempts at a time at full speed. */
@@ -54,10 +56,50 @@ class GradientLimitTest {
     }
 
     @Test
-    void fewCalls_limitDoesNotGrowBeyondTwiceTheirNumber() {
-        Simulation system = new Simulation(9, 100, 5_000_000, 200);
-        system.run(25 * SECOND, 5);
-        assertThat(system.gradient.limit()).isLessThanOrEqualTo(14);
+    void overloadEnds_limitReturnsToItsBoundAndNoProbeFollows() {
+        Simulation system = new Simulation(9, 20, 5_000_000, 200);
+        system.run(10 * SECOND, Integer.MAX_VALUE);
+        assertThat(system.gradient.limit()).isLessThan(40);
+        system.run(SECOND, 5);
+        system.lowest = Integer.MAX_VALUE;
+        system.run(70 * SECOND, 15);
+        assertThat(system.lowest).isEqualTo(200);
+    }
+
+    @Test
+    void healthySystem_limitNeverDropsHoweverNoisyItsLatency() {
+        List<ToDoubleFunction<Random>> noises = List.of(
+                random -> 1,
+                random -> 0.5 + random.nextDouble(),
+                Random::nextExponential,
+                random -> Math.exp(random.nextGaussian()),
+                random -> random.nextInt(10) == 0 ? 10 : 0.1);
+        long base = Long.getLong("reknit.seed", System.nanoTime());
+        for (long seed = base; seed < base + 4; seed++) {
+            for (ToDoubleFunction<Random> noise : noises) {
+                for (long latency : List.of(SECOND / 5, SECOND)) {
+                    for (int callers : List.of(5, 50, 400)) {
+                        Simulation system = new Simulation(seed, 1_000, latency, 500);
+                        system.noise = noise;
+                        system.run(100 * SECOND, callers);
+                        assertThat(system.lowest)
+                                .as(
+                                        "seed %d, noise %d, %d ns, %d callers",
+                                        seed, noises.indexOf(noise), latency, callers)
+                                .isEqualTo(500);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void loadGrowsSlowlyBeyondTheCapacity_limitIsFound() {
+        Simulation system = new Simulation(12, 20, 20_000_000, 200);
+        for (int callers = 5; callers <= 100; callers++) {
+            system.run(SECOND, callers);
+        }
+        assertThat(system.gradient.limit()).isLessThan(40);
     }
 
     @Test
@@ -82,11 +124,14 @@ class GradientLimitTest {
     void attemptsThatFailAtOnce_sayNothing() {
         GradientLimit gradient = new GradientLimit(100, 0);
         long now = 0;
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 4_000; i++) {
             now += 1_000_000;
-            assertThat(gradient.ended(now - 500_000, now, 1, true)).isFalse();
+            // If the failures set the baseline, the successes after them would look slow.
+            boolean failed = i / 1_000 % 2 == 0;
+            assertThat(gradient.ended(now - (failed ? 1_000 : 500_000), now, 50, failed))
+                    .isFalse();
         }
-        assertThat(gradient.limit()).isEqualTo(GradientLimit.PROBE_LIMIT);
+        assertThat(gradient.limit()).isEqualTo(100);
     }
 
     /** A system that slows all attempts down alike when more run than it has capacity for; callers take what they get. */
@@ -96,6 +141,8 @@ class GradientLimitTest {
         private final PriorityQueue<Attempt> running = new PriorityQueue<>(Comparator.comparingLong(Attempt::end));
         private int capacity;
         private long serviceNanos;
+        private ToDoubleFunction<Random> noise = each -> 0.9 + 0.2 * each.nextDouble();
+        private int lowest = Integer.MAX_VALUE;
         private long now;
 
         private record Attempt(long begun, long end) {}
@@ -113,13 +160,14 @@ class GradientLimitTest {
             while (now - end < 0) {
                 while (running.size() < Math.min(gradient.limit(), callers)) {
                     double load = Math.max(1, (running.size() + 1.0) / capacity);
-                    double noise = 0.9 + 0.2 * random.nextDouble();
-                    running.add(new Attempt(now, now + (long) (serviceNanos * load * noise)));
+
+                    running.add(new Attempt(now, now + (long) (serviceNanos * load * noise.applyAsDouble(random))));
                 }
                 int together = running.size();
                 Attempt ended = running.remove();
                 now = ended.end;
                 gradient.ended(ended.begun, now, together, false);
+                lowest = Math.min(lowest, gradient.limit());
             }
         }
     }

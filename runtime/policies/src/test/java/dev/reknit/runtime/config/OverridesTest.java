@@ -72,14 +72,12 @@ class OverridesTest {
     }
 
     @Test
-    void durationThatDoesNotFitTheUnit_isRefusedAndTheUnitsKeyNamed() {
+    void durationThatDoesNotFitTheUnit_isConvertedWithTheOthersInThatUnit() {
         world.write("", NAME + "$OnClass/plain/Retry/delay = 250ms");
-        assertThatThrownBy(() -> world.retry(OnClass.class, "plain"))
-                .isInstanceOf(SettingException.class)
-                .hasMessage(
-                        NAME + "$OnClass/plain/Retry/delay = \"250ms\" (" + world.file + ":2): not a whole number of"
-                                + " SECONDS; write one that is, or set " + NAME
-                                + "$OnClass/plain/Retry/delayUnit as well, to a finer unit");
+        Retry retry = world.retry(OnClass.class, "plain");
+        assertThat(retry.delay()).isEqualTo(250);
+        assertThat(retry.delayUnit()).isEqualTo(ChronoUnit.MILLIS);
+        assertThat(retry.maxDelay()).as("60,000 seconds before").isEqualTo(60_000_000);
     }
 
     @Test

@@ -54,7 +54,7 @@ class LimitLincheckTest {
 
         @Operation
         public boolean take() {
-            return limiter.takeQuickly() || limiter.take() == 0;
+            return limiter.takeQuickly() || limiter.take(1) == 0;
         }
 
         @Operation

@@ -154,6 +154,6 @@ class LimitTest {
     }
 
     private static long take(RateLimiter limiter) {
-        return limiter.takeQuickly() ? 0 : limiter.take();
+        return limiter.takeQuickly() ? 0 : limiter.take(1);
     }
 }

@@ -64,7 +64,7 @@ class LimitTwinTest {
             } else {
                 rejected++;
             }
-            assertThat(limiter.takeQuickly() ? 0 : limiter.take()).as(place).isEqualTo(wait);
+            assertThat(limiter.takeQuickly() ? 0 : limiter.take(1)).as(place).isEqualTo(wait);
             assertThat(limiter.acceptedTotal()).as(place).isEqualTo(accepted);
             assertThat(limiter.rejectedTotal()).as(place).isEqualTo(rejected);
         }

@@ -14,6 +14,7 @@ import dev.reknit.runtime.event.Event.InstanceEjected;
 import dev.reknit.runtime.event.InstanceEvent;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +55,9 @@ class PoolStrategyTest {
 
         @Redundant(from = "mirrors", timeout = 200, ejectAfter = 2)
         final Mirror limited = field("limited");
+
+        @Redundant(from = "mirrors", timeout = 200, ejectAfter = 100)
+        final Mirror patient = field("patient");
 
         @Redundant(from = "mirrors", accept = "isGood")
         final Mirror tested = field("tested");
@@ -203,6 +208,48 @@ class PoolStrategyTest {
         assertThat(outcome(asking.ask(service.weighted, "x")))
                 .as("nobody else is left")
                 .isEqualTo("c");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyBackupsAreLeft_theyShareTheCalls(Asking asking) throws Exception {
+        service.weights.put(b, 0);
+        service.weights.put(c, 0);
+        a.failing(new IOException());
+        for (int i = 0; i < 600; i++) {
+            outcome(asking.ask(service.weighted, "x"));
+        }
+        assertThat(b.called).isEqualTo(300);
+        assertThat(c.called).isEqualTo(300);
+    }
+
+    @Test
+    void memberHangsAndIgnoresInterrupts_usesUpOnlyItsOwnShareOfThreads() throws Exception {
+        CompletableFuture<String> release = new CompletableFuture<>();
+        Semaphore hanging = new Semaphore(0);
+        Mirror hung = (Mirror) Proxy.newProxyInstance(
+                Mirror.class.getClassLoader(), new Class<?>[] {Mirror.class}, (proxy, method, arguments) -> {
+                    if (method.getDeclaringClass() == Object.class) {
+                        return method.invoke(a, arguments);
+                    }
+                    hanging.release();
+                    return release.join();
+                });
+        Mirror pool = new Service(hung, b).patient;
+        System.setProperty("reknit/threads/max", "1");
+        try {
+            CompletableFuture<String> first = Asking.BLOCKING.ask(pool, "x");
+            hanging.acquire();
+            world.time.advanceMillis(200);
+            assertThat(outcome(first)).isEqualTo("b");
+            assertThat(outcome(Asking.BLOCKING.ask(pool, "x")))
+                    .as("without any time passing")
+                    .isEqualTo("b");
+            assertThat(hanging.availablePermits()).isZero();
+        } finally {
+            System.clearProperty("reknit/threads/max");
+            release.complete("late");
+        }
     }
 
     @Test

@@ -36,7 +36,7 @@ class BackoffDelaysTest {
                 .as((delay, more, jitter, backoff, factor) -> {
                     long first = backoff == Backoff.EXPONENTIAL ? delay % EXACT : delay;
                     long longest = backoff == Backoff.FIXED ? Long.MAX_VALUE : plus(first, more);
-                    return new RetrySettings(-1, first, 0, jitter, backoff, factor, longest);
+                    return new RetrySettings(-1, first, 0, jitter, backoff, factor, longest, 0);
                 });
     }
 
@@ -76,15 +76,20 @@ class BackoffDelaysTest {
     }
 
     @Property
-    void before_withHintIsTheLongerOfBoth(
+    void before_withHintIsNeverShorterAndAtMostTheJitterLonger(
             @ForAll("settings") RetrySettings settings,
             @ForAll @IntRange(min = 1, max = 100) int retry,
             @ForAll @LongRange(min = 1) long seconds) {
         BackoffDelays waits = new BackoffDelays(settings);
         BigInteger hint = BigInteger.valueOf(seconds).multiply(BigInteger.valueOf(1_000_000_000));
         long wait = waits.before(retry, Duration.ofSeconds(seconds), new Random(0));
+        BigInteger shortest = hint.min(BigInteger.valueOf(Long.MAX_VALUE));
+        BigInteger jitter = BigInteger.valueOf(settings.jitterNanos());
+        BigInteger grown = BigInteger.valueOf(waits.grown(retry));
         assertThat(BigInteger.valueOf(wait))
-                .isEqualTo(hint.min(BigInteger.valueOf(Long.MAX_VALUE)).max(BigInteger.valueOf(waits.grown(retry))));
+                .isBetween(
+                        shortest.max(grown.subtract(jitter)),
+                        shortest.max(grown).add(jitter));
     }
 
     private static BigDecimal naive(RetrySettings settings, int retry) {

@@ -21,7 +21,8 @@ class RetrySettingsTest {
                         Duration.ofMillis(200).toNanos(),
                         Backoff.FIXED,
                         2,
-                        Long.MAX_VALUE));
+                        Long.MAX_VALUE,
+                        0));
     }
 
     @Test

@@ -94,7 +94,9 @@ class BreakerStatesTest {
             CircuitBreakerOpenException rejection = rejected(series, guarded);
             String method = series.site(guarded).toString();
             assertThat(rejection)
-                    .hasMessage(method + ": rejected, its circuit breaker is open; the next trial is in 600ms");
+                    .hasMessageStartingWith(
+                            method
+                                    + ": rejected, its circuit breaker is open; the next trial is in 600ms; the last failure was ");
             assertThat(rejection.policy()).isEqualTo("CircuitBreaker");
             assertThat(rejection.breaker()).isEqualTo(method);
             assertThat(rejection.state()).isEqualTo(BreakerState.OPEN);

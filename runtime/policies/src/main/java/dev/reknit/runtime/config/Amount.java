@@ -1,0 +1,83 @@
+package dev.reknit.runtime.config;
+
+import dev.reknit.InUnit;
+import dev.reknit.runtime.time.Nanos;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+
+/** The value of a duration attribute. Negative values are markers or mistakes, and are never converted. */
+record Amount(long value, ChronoUnit unit) {
+    /**
+     * Parses a setting.
+     *
+     * @param unit the unit of a plain number
+     * @throws SettingException if the text is no duration
+     */
+    static Amount parse(Setting setting, ChronoUnit unit, String unitName) {
+        String unitKey = setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unitName;
+        try {
+            return new Amount(Durations.parse(setting.value(), unit, unitKey), unit);
+        } catch (IllegalArgumentException notWhole) {
+            try {
+                return new Amount(Durations.parse(setting.value(), ChronoUnit.NANOS, unitKey), ChronoUnit.NANOS);
+            } catch (IllegalArgumentException malformed) {
+                throw new SettingException(setting, notWhole);
+            }
+        }
+    }
+
+    /**
+     * Converts all durations that share a unit attribute, to a finer unit if one of them needs it.
+     *
+     * @param set the durations that are configured
+     * @param written reads any other duration, in the current unit
+     * @return the attributes to change, with the unit if that changes
+     */
+    static Map<String, Object> inOneUnit(
+            Class<? extends Annotation> type,
+            String unitName,
+            ChronoUnit current,
+            Map<String, Amount> set,
+            ToLongFunction<String> written) {
+        Map<String, Amount> all = new LinkedHashMap<>(set);
+        for (String name : attributesIn(type, unitName)) {
+            all.computeIfAbsent(name, any -> new Amount(written.applyAsLong(name), current));
+        }
+        ChronoUnit common = List.of(current, ChronoUnit.SECONDS, ChronoUnit.MILLIS).stream()
+                .filter(each -> all.values().stream().allMatch(amount -> amount.isWholeIn(each)))
+                .findFirst()
+                .orElse(ChronoUnit.NANOS);
+        Map<String, Object> values = new LinkedHashMap<>();
+        (common == current ? set : all).forEach((name, amount) -> values.put(name, amount.in(common)));
+        if (common != current) {
+            values.put(unitName, common);
+        }
+        return values;
+    }
+
+    /** Returns the durations of an annotation that have a unit attribute. */
+    static List<String> attributesIn(Class<? extends Annotation> type, String unitName) {
+        List<String> names = new ArrayList<>();
+        for (Method each : type.getDeclaredMethods()) {
+            InUnit unit = each.getAnnotation(InUnit.class);
+            if (unit != null && unit.value().equals(unitName)) {
+                names.add(each.getName());
+            }
+        }
+        return names;
+    }
+
+    private boolean isWholeIn(ChronoUnit other) {
+        return value < 0 || unit == other || Nanos.of(value, unit) % Nanos.of(1, other) == 0;
+    }
+
+    private long in(ChronoUnit other) {
+        return value < 0 || unit == other ? value : Nanos.of(value, unit) / Nanos.of(1, other);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.reknit.runtime.internal;
+
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The attempts that a thread is within, of calls that expose them. Entering a first attempt allocates nothing. */
+public final class AttemptStack {
+    /** The first attempt of any call. */
+    public static final Entry FIRST = new Entry(1, null);
+
+    private static final ThreadLocal<AttemptStack> OF_THREAD = ThreadLocal.withInitial(AttemptStack::new);
+
+    /** Spares applications that never expose an attempt the thread local. */
+    private static volatile boolean used;
+
+    private @Nullable Entry[] entries = new Entry[4];
+    private int size;
+
+    /** An attempt: its number, from 1, and the exception of the attempt before. */
+    public record Entry(int number, @Nullable Throwable lastFailure) {}
+
+    private AttemptStack() {
+        used = true;
+    }
+
+    /** Returns the innermost attempt of this thread; null if it is within none. */
+    public static @Nullable Entry current() {
+        AttemptStack stack = used ? OF_THREAD.get() : null;
+        return stack == null || stack.size == 0 ? null : stack.entries[stack.size - 1];
+    }
+
+    /** Enters an attempt on this thread. */
+    public static void push(Entry attempt) {
+        AttemptStack stack = OF_THREAD.get();
+        if (stack.size == stack.entries.length) {
+            stack.entries = Arrays.copyOf(stack.entries, 2 * stack.size);
+        }
+        stack.entries[stack.size++] = attempt;
+    }
+
+    /** Leaves the innermost attempt of this thread. */
+    public static void pop() {
+        AttemptStack stack = OF_THREAD.get();
+        stack.entries[--stack.size] = null;
+    }
+}

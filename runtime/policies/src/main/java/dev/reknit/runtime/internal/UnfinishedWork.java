@@ -1,0 +1,83 @@
+package dev.reknit.runtime.internal;
+
+import java.lang.ref.PhantomReference;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work that was started under one permit, and may go on after the attempt has its outcome: the loser of a hedge, or
+ * a future that cancelling would not stop. Work ends when its stage completes, or when the stage is garbage collected,
+ * since nobody can complete it then. Thread-safe.
+ */
+public final class UnfinishedWork {
+    private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
+
+    /** Keeps the references reachable. */
+    private static final Set<Watched> WATCHED = ConcurrentHashMap.newKeySet();
+
+    private int running;
+    private @Nullable Runnable atEnd;
+
+    /** Creates it without any work. */
+    public UnfinishedWork() {}
+
+    /** Adds work that ends when a stage completes. */
+    public void add(CompletionStage<?> stage) {
+        synchronized (this) {
+            running++;
+        }
+        Watched watched = new Watched(stage, this);
+        WATCHED.add(watched);
+        stage.whenComplete((value, failure) -> watched.end());
+    }
+
+    /** Runs an action once all work has ended; at once if it has. Call it at most once. */
+    public void whenEnded(Runnable action) {
+        synchronized (this) {
+            if (running > 0) {
+                atEnd = action;
+                return;
+            }
+        }
+        action.run();
+    }
+
+    /** Ends the work of all stages that were garbage collected before they completed. */
+    public static void endCollected() {
+        for (Reference<?> each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
+            ((Watched) each).end();
+        }
+    }
+
+    private void ended() {
+        Runnable action = null;
+        synchronized (this) {
+            if (--running == 0) {
+                action = atEnd;
+                atEnd = null;
+            }
+        }
+        if (action != null) {
+            action.run();
+        }
+    }
+
+    private static final class Watched extends PhantomReference<Object> {
+        private final UnfinishedWork work;
+
+        Watched(Object stage, UnfinishedWork work) {
+            super(stage, COLLECTED);
+            this.work = work;
+        }
+
+        void end() {
+            if (WATCHED.remove(this)) {
+                work.ended();
+            }
+        }
+    }
+}

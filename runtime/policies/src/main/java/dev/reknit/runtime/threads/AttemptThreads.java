@@ -1,0 +1,147 @@
+package dev.reknit.runtime.threads;
+
+import dev.reknit.BulkheadException;
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.DetachedAttempt;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.PlanContext;
+import dev.reknit.runtime.event.Event.CallRejected;
+import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.time.WorkerPool;
+import java.lang.reflect.Constructor;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts and abandons the attempts of one method, or of one member of a pool, on other threads.
+ *
+ * <p>An attempt that a caller waits for needs no limit, because the callers bound the number of those. Only abandoned
+ * attempts can pile up. So these are counted, and while too many are still running, new attempts of the same owner are
+ * rejected. Thread-safe.
+ */
+public final class AttemptThreads {
+    private final Environment environment;
+    private final Site site;
+    private final Share share;
+    private final Class<? extends Executor> executorType;
+
+    /** The abandoned attempts of one owner that are still running. */
+    public static final class Share {
+        private final int limit = WorkerPool.most();
+        private final AtomicInteger abandoned = new AtomicInteger();
+
+        /** Creates an unused share. */
+        public Share() {}
+    }
+
+    private AttemptThreads(Environment environment, Site site, Share share, Class<? extends Executor> executorType) {
+        this.environment = environment;
+        this.site = site;
+        this.share = share;
+        this.executorType = executorType;
+    }
+
+    /**
+     * Returns the threads of a method. Its policies have one share between them.
+     *
+     * @param executorType {@code Executor.class} for Reknit's own threads
+     */
+    public static AttemptThreads of(PlanContext context, Class<? extends Executor> executorType) {
+        return new AttemptThreads(
+                context.environment(), context.method().site(), context.state(Share.class, Share::new), executorType);
+    }
+
+    /** Returns Reknit's own threads for the owner of a share. */
+    public static AttemptThreads of(Environment environment, Site site, Share share) {
+        return new AttemptThreads(environment, site, share, Executor.class);
+    }
+
+    /** Returns whether the share allows another attempt. */
+    public boolean hasRoom() {
+        return share.abandoned.get() < share.limit;
+    }
+
+    /**
+     * Starts an attempt.
+     *
+     * @throws BulkheadException if the share is used up, or the executor rejects the attempt
+     * @throws RefusedCallException if the executor cannot be created
+     */
+    public void start(DetachedAttempt attempt) {
+        if (!hasRoom()) {
+            throw rejection(
+                    share.limit
+                            + " abandoned attempts are still running, which is the limit; give the client a timeout of its own, or raise -Dreknit/threads/max");
+        }
+        try {
+            attempt.start(executor());
+        } catch (RejectedExecutionException full) {
+            throw rejection("no thread is available for the attempt (" + full.getMessage()
+                    + "); provide more threads, or limit the calls by @Bulkhead");
+        }
+    }
+
+    /**
+     * Stops waiting for a started attempt, which counts against the share until it ends.
+     *
+     * @return false if the attempt was still waiting for a thread, and so never ran
+     */
+    public boolean abandon(DetachedAttempt attempt, boolean interrupt) {
+        if (attempt.withdraw()) {
+            return false;
+        }
+        share.abandoned.incrementAndGet();
+        var unused = attempt.whenComplete((value, failure) -> share.abandoned.decrementAndGet());
+        if (interrupt) {
+            attempt.interrupt();
+        }
+        return true;
+    }
+
+    private BulkheadException rejection(String reason) {
+        BulkheadException rejection = new BulkheadException(site + ": " + reason);
+        if (environment.wants(CallRejected.class)) {
+            environment.publish(new CallRejected(site, "Bulkhead", reason), rejection);
+        }
+        return rejection;
+    }
+
+    /** The container is asked each time, because it may have been restarted. */
+    private @Nullable Executor executor() {
+        if (executorType == Executor.class) {
+            return null;
+        }
+        Object bean = Environment.instances().find(executorType);
+        return bean != null
+                ? executorType.cast(bean)
+                : environment.part(Created.class, any -> new Created()).of(executorType, site);
+    }
+
+    /** One executor of each class, for all methods of an environment. */
+    private static final class Created {
+        private final Map<Class<?>, Executor> executors = new ConcurrentHashMap<>();
+
+        Executor of(Class<? extends Executor> type, Site site) {
+            return executors.computeIfAbsent(type, any -> create(type, site));
+        }
+
+        private static Executor create(Class<? extends Executor> type, Site site) {
+            OpenPackages.share(type);
+            try {
+                Constructor<? extends Executor> constructor = type.getDeclaredConstructor();
+                constructor.setAccessible(true);
+                return constructor.newInstance();
+            } catch (ReflectiveOperationException | RuntimeException failure) {
+                RefusedCallException refused = new RefusedCallException("executor = " + type.getName() + " on " + site
+                        + " cannot be created; give it a constructor without parameters, or make it a bean");
+                refused.initCause(failure);
+                throw refused;
+            }
+        }
+    }
+}
