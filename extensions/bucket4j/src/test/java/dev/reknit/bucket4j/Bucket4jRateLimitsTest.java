@@ -131,6 +131,19 @@ class Bucket4jRateLimitsTest {
     }
 
     @Test
+    void weightedCalls_takeAllTheirPermitsOrNone() throws Exception {
+        Guard heavy = Guard.of("heavy", perDay(10).with(RateLimit::permits, 4));
+        Guard light = Guard.of("light", perDay(10));
+        try (Instance a = new Instance(url, PATIENT);
+                Instance b = new Instance(url, PATIENT)) {
+            assertThat(List.of(a.admits(heavy, "key"), b.admits(heavy, "key"), a.admits(heavy, "key")))
+                    .containsExactly(true, true, false);
+            assertThat(List.of(a.admits(light, "key"), b.admits(light, "key"), a.admits(light, "key")))
+                    .containsExactly(true, true, false);
+        }
+    }
+
+    @Test
     void waitingCalls_arePacedAcrossInstances() throws Exception {
         Guard guard = Guard.of(
                 "paced",

@@ -70,6 +70,7 @@ class CasesTest {
             "RateLimit.onOutage",
             "RateLimit.shared",
             "Retry.budget",
+            "Retry.exposeAttempt",
             "Step.name",
             "Workflow.name",
             "Workflow.store"); // any value will do

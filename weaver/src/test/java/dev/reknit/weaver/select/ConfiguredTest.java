@@ -142,12 +142,8 @@ class ConfiguredTest {
     }
 
     @Test
-    void durationThatDoesNotFitTheUnit_isAnError() throws IOException {
-        assertThat(problems(Mirror.class, "Retry/delay=250ms"))
-                .containsExactly(
-                        MIRROR + ".fetch(String): @Retry.delay: Retry/delay = \"250ms\" (reknit.properties:1): not"
-                                + " a whole number of SECONDS; write one that is, or set Retry/delayUnit as well, to a finer"
-                                + " unit");
+    void durationThatDoesNotFitTheUnit_isConverted() throws IOException {
+        assertThat(problems(Mirror.class, "Retry/delay=250ms")).isEmpty();
         assertThat(problems(Mirror.class, "Retry/delay=250ms", "Retry/delayUnit=MILLIS"))
                 .isEmpty();
     }

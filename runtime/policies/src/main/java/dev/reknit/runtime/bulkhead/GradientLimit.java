@@ -71,6 +71,7 @@ final class GradientLimit {
     private double limitAfterProbe;
     private int slowWindows;
     private int fastWindows;
+    private int settledWindows;
 
     private final LatencySample window = new LatencySample();
     private long windowNanos;
@@ -165,7 +166,8 @@ final class GradientLimit {
         slowWindows = slow ? slowWindows + 1 : 0;
         // When traffic rises, its fast attempts end first. By Little's law, the two sums agree once the slow ones end,
         // too.
-        boolean settled = endedNanos * TOLERANCE >= busyNanos;
+        settledWindows = endedNanos * TOLERANCE >= busyNanos ? Math.min(2, settledWindows + 1) : 0;
+        boolean settled = settledWindows == 2;
         fastWindows = settled && baseline.slowdown(window, LIKELY) > TOLERANCE ? fastWindows + 1 : 0;
         if ((slow && mostRunning <= PROBE_LIMIT) || fastWindows == CONSECUTIVE) {
             // The system is slower without load, or has become faster.

@@ -6,7 +6,6 @@ import dev.reknit.runtime.circuitbreaker.CircuitState.Closed;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Forced;
 import dev.reknit.runtime.circuitbreaker.CircuitState.HalfOpen;
 import dev.reknit.runtime.circuitbreaker.CircuitState.Open;
-import dev.reknit.runtime.event.Fields;
 import dev.reknit.runtime.internal.Redaction;
 import dev.reknit.runtime.time.Clock;
 import dev.reknit.runtime.view.BreakerView;
@@ -72,8 +71,13 @@ public final class Breaker implements Viewed {
         }
 
         String description() {
-            String known = description != null ? description : Redaction.of(Fields.describe(failure));
-            description = known;
+            String known = description;
+            if (known == null) {
+                String message = failure.getMessage();
+                known = failure.getClass().getName()
+                        + (message == null ? "" : ": " + Redaction.of(message.replaceAll("\\R", " ")));
+                description = known;
+            }
             return known;
         }
     }

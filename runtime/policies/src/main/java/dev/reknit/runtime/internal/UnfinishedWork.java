@@ -1,9 +1,12 @@
 package dev.reknit.runtime.internal;
 
-import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +22,7 @@ public final class UnfinishedWork {
     /** Keeps the references reachable. */
     private static final Set<Watched> WATCHED = ConcurrentHashMap.newKeySet();
 
-    private int running;
+    private final List<Watched> running = new ArrayList<>(0);
     private @Nullable Runnable atEnd;
 
     /** Creates it without any work. */
@@ -27,10 +30,10 @@ public final class UnfinishedWork {
 
     /** Adds work that ends when a stage completes. */
     public void add(CompletionStage<?> stage) {
-        synchronized (this) {
-            running++;
-        }
         Watched watched = new Watched(stage, this);
+        synchronized (this) {
+            running.add(watched);
+        }
         WATCHED.add(watched);
         stage.whenComplete((value, failure) -> watched.end());
     }
@@ -38,7 +41,10 @@ public final class UnfinishedWork {
     /** Runs an action once all work has ended; at once if it has. Call it at most once. */
     public void whenEnded(Runnable action) {
         synchronized (this) {
-            if (running > 0) {
+            // A future runs its listeners in any order, so the outcome may get here before the listener of this class
+            // runs.
+            running.removeIf(Watched::isDone);
+            if (!running.isEmpty()) {
                 atEnd = action;
                 return;
             }
@@ -53,10 +59,10 @@ public final class UnfinishedWork {
         }
     }
 
-    private void ended() {
+    private void ended(Watched watched) {
         Runnable action = null;
         synchronized (this) {
-            if (--running == 0) {
+            if (running.remove(watched) && running.isEmpty()) {
                 action = atEnd;
                 atEnd = null;
             }
@@ -66,7 +72,7 @@ public final class UnfinishedWork {
         }
     }
 
-    private static final class Watched extends PhantomReference<Object> {
+    private static final class Watched extends WeakReference<Object> {
         private final UnfinishedWork work;
 
         Watched(Object stage, UnfinishedWork work) {
@@ -74,9 +80,17 @@ public final class UnfinishedWork {
             this.work = work;
         }
 
+        boolean isDone() {
+            try {
+                return get() instanceof CompletableFuture<?> future && future.isDone();
+            } catch (UnsupportedOperationException minimalStage) {
+                return false;
+            }
+        }
+
         void end() {
             if (WATCHED.remove(this)) {
-                work.ended();
+                work.ended(this);
             }
         }
     }

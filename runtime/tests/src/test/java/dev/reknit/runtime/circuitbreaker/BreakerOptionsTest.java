@@ -141,7 +141,7 @@ class BreakerOptionsTest {
     void open_rejectionsShowTheLastFailureUntilItCloses(Mode mode) {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(Plain.class);
-            IOException real = new IOException("no route to https://bob:hunter2@example.com");
+            IOException real = new IOException("no route to https://example.com/?password=hunter2");
             series.failure(guarded, Script.throwing(real));
             for (int i = 0; i < 20; i++) {
                 assertThat(succeed(series, guarded))

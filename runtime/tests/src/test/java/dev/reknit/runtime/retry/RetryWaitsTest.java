@@ -51,7 +51,7 @@ class RetryWaitsTest {
     @Retry(maxRetries = 5, delay = 1, delayUnit = ChronoUnit.DAYS, jitter = 0, maxDuration = 0)
     interface NoDuration {}
 
-    @Retry(delay = 100, backoff = Backoff.EXPONENTIAL, maxDelay = 200, maxDuration = 5000)
+    @Retry(delay = 100, jitter = 0, backoff = Backoff.EXPONENTIAL, maxDelay = 200, maxDuration = 5000)
     interface Hinted {}
 
     static final class Busy extends Exception implements RetryAfter {
@@ -169,7 +169,7 @@ class RetryWaitsTest {
     }
 
     @EveryMode
-    void hintBelowBackoff_backoffWithoutJitter(Mode mode) {
+    void hintBelowBackoff_backoffApplies(Mode mode) {
         Script script = Script.giving(new Busy(Duration.ofMillis(1)), new Busy(Duration.ofMillis(1)), "done");
         assertThat(play(mode, Hinted.class, script).begun())
                 .containsExactly(Duration.ZERO, Duration.ofMillis(100), Duration.ofMillis(300));

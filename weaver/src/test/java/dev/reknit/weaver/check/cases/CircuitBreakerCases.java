@@ -214,4 +214,28 @@ final class CircuitBreakerCases {
                 + " trialTimeout = 60000; write trialTimeout as well")
         void unitOfTrialTimeout() {}
     }
+
+    static class Options {
+        @CircuitBreaker(minimumCalls = 5, delayFactor = 2, maxDelay = 60_000)
+        void right() {}
+
+        @CircuitBreaker(minimumCalls = -1)
+        @Expect(
+                "error: @CircuitBreaker.minimumCalls = -1: is out of range; allowed: 0 (requestVolumeThreshold) to 1000000")
+        void minimum() {}
+
+        @CircuitBreaker(delayFactor = 0.5)
+        @Expect("error: @CircuitBreaker.delayFactor = 0.5: is out of range; allowed: 1 or more, finite")
+        void factor() {}
+
+        @CircuitBreaker(delayFactor = 2, maxDelay = 1)
+        @Expect(
+                "error: @CircuitBreaker.maxDelay = 1: is out of range; allowed: 0 (ten times delay), or at least delay, which is 5000")
+        void belowDelay() {}
+
+        @CircuitBreaker(maxDelay = 60_000)
+        @Expect(
+                "warning: @CircuitBreaker.maxDelay = 60000: has no effect with delayFactor = 1, where the open time does not grow; set delayFactor")
+        void constant() {}
+    }
 }

@@ -2,12 +2,14 @@ package dev.reknit.weaver.check.cases;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.Hedge;
+import dev.reknit.TimeoutMode;
 import jakarta.transaction.Transactional;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 
 /** Right and wrong uses of {@link Hedge}. */
 final class HedgeCases {
@@ -87,6 +89,25 @@ final class HedgeCases {
                 + " @Transactional: its writes are not rolled back when the call fails; begin the"
                 + " transaction inside the method")
         CompletionStage<String> savesLater() {
+            return new CompletableFuture<>();
+        }
+    }
+
+    static class Threads {
+        @Hedge(mode = TimeoutMode.ABANDON, executor = ForkJoinPool.class)
+        void right() {}
+
+        @Hedge(mode = TimeoutMode.ABANDON)
+        @Expect(
+                "warning: @Hedge.mode = ABANDON: has no effect on a method that returns a stage, whose caller never waits; remove it")
+        CompletionStage<String> mode() {
+            return new CompletableFuture<>();
+        }
+
+        @Hedge(mode = TimeoutMode.DETACH, executor = ForkJoinPool.class)
+        @Expect(
+                "warning: @Hedge.executor = ForkJoinPool.class: has no effect on a method that returns a stage, whose caller never waits; remove it")
+        CompletionStage<String> executor() {
             return new CompletableFuture<>();
         }
     }

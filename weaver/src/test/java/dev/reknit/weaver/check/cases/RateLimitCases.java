@@ -3,6 +3,7 @@ package dev.reknit.weaver.check.cases;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitType;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 
 /** Right and wrong uses of {@link RateLimit}. */
 final class RateLimitCases {
@@ -79,5 +80,29 @@ final class RateLimitCases {
         @Expect("warning: @RateLimit.minSpacingUnit = MILLIS: is the unit of the default minSpacing = 0;"
                 + " write minSpacing as well")
         void minSpacingUnit() {}
+    }
+
+    static class Options {
+        @RateLimit(permits = 2, permitsParameter = 1, pauseOnRetryAfter = true)
+        void right(String to, List<String> mails) {}
+
+        @RateLimit(value = 10, permits = 11)
+        @Expect("error: @RateLimit.permits = 11: is out of range; allowed: 1 to value, which is 10")
+        void tooHeavy() {}
+
+        @RateLimit(permitsParameter = 0)
+        @Expect(
+                "error: @RateLimit.permitsParameter = 0: is out of range; allowed: -1 (none), or the index of a parameter that is an int, a long, an array, a collection or a map")
+        void noWeight(String to) {}
+
+        @RateLimit(permitsParameter = 1)
+        @Expect(
+                "error: @RateLimit.permitsParameter = 1: is out of range; allowed: -1 (none), or the index of a parameter that is an int, a long, an array, a collection or a map")
+        void noParameter(int bytes) {}
+
+        @RateLimit(name = "api", shared = true, pauseOnRetryAfter = true)
+        @Expect(
+                "error: @RateLimit.pauseOnRetryAfter = true: is out of range; allowed: false with shared = true, since other processes would not pause")
+        void sharedPause() {}
     }
 }

@@ -393,4 +393,17 @@ final class RetryCases {
                 + " budget = \"inventory\"")
         void unnamed() {}
     }
+
+    static class Options {
+        @Retry(jitterRatio = 0.25, exposeAttempt = true)
+        void right() {}
+
+        @Retry(jitterRatio = 1.5)
+        @Expect("error: @Retry.jitterRatio = 1.5: is out of range; allowed: 0 (off) to 1")
+        void ratio() {}
+
+        @Retry(jitter = 10, jitterRatio = 0.25)
+        @Expect("warning: @Retry.jitter = 10: has no effect, because jitterRatio replaces it; remove one of the two")
+        void both() {}
+    }
 }

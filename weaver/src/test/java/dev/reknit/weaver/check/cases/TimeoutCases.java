@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 
 /** Right and wrong uses of {@link Timeout}. */
 final class TimeoutCases {
@@ -155,5 +156,15 @@ final class TimeoutCases {
                 + " another thread, which waits forever for a monitor that the caller holds, and keeps it"
                 + " when abandoned; lock what must be exclusive inside the method, or use INTERRUPT")
         synchronized void exclusive() {}
+    }
+
+    static class Executors {
+        @Timeout(mode = TimeoutMode.ABANDON, executor = ForkJoinPool.class)
+        void right() {}
+
+        @Timeout(executor = ForkJoinPool.class)
+        @Expect(
+                "warning: @Timeout.executor = ForkJoinPool.class: has no effect unless a blocking method has mode = ABANDON or DETACH; set the mode, or remove it")
+        void onCallersThread() {}
     }
 }
