@@ -107,7 +107,10 @@ final class BulkheadLayer implements Layer {
                 sinceNanos,
                 run.timedFor(),
                 released);
-        return () -> unfinished.whenEnded(release);
+        return () -> {
+            permits.linger(1);
+            unfinished.whenEnded(release);
+        };
     }
 
     private record Release(
@@ -123,6 +126,7 @@ final class BulkheadLayer implements Layer {
         @Override
         public void run() {
             permits.release(ticket, failed);
+            permits.linger(-1);
             meters.ended(clock.nanoTime() - sinceNanos, timedFor);
             released.run();
         }

@@ -25,11 +25,6 @@ interface BulkheadState extends Leasing, Viewed {
     void rejected();
 
     @Override
-    default int leased() {
-        return running() + waiting();
-    }
-
-    @Override
     default List<BulkheadView> views(String name, Clock clock) {
         return List.of(new BulkheadView(name, limit(), running(), waiting(), acceptedTotal(), rejectedTotal()));
     }

@@ -80,6 +80,11 @@ final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implement
     }
 
     @Override
+    public int leased() {
+        return (int) sum(Permits::leased);
+    }
+
+    @Override
     public int waiting() {
         return (int) sum(Permits::waiting);
     }

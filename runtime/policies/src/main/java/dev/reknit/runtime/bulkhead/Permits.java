@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class Permits implements BulkheadState {
     private final StripedPermits slots;
     private final LongAdder rejected = new LongAdder();
+
+    /** Permits whose attempt is over, and that only its unfinished work still holds. */
+    private final AtomicInteger lingering = new AtomicInteger();
 
     /** Guarded by this, as are all fields below but for reading. In the order of arrival, and quick to leave. */
     private final Set<Waiter> queue = new LinkedHashSet<>();
@@ -159,6 +163,17 @@ public final class Permits implements BulkheadState {
             measured.ended(ticket & -StripedPermits.MOST_CELLS, failed);
         }
         give((int) ticket & (StripedPermits.MOST_CELLS - 1));
+    }
+
+    /** Adds to the number of permits that only unfinished work holds. */
+    void linger(int change) {
+        lingering.addAndGet(change);
+    }
+
+    /** Leaves out unfinished work: a test may let a future time out, and never complete it. */
+    @Override
+    public int leased() {
+        return Math.max(0, running() - lingering.get()) + waiting();
     }
 
     /** One more call was rejected. */

@@ -37,7 +37,12 @@ final class AbandonLayer implements Layer {
     public Invoker within(Invoker attempt) {
         return (self, arguments) -> {
             DetachedAttempt going = new DetachedAttempt(run.carried(), () -> attempt.invoke(self, arguments));
-            threads.start(going);
+            try {
+                threads.start(going);
+            } catch (RuntimeException noThread) {
+                run.notStarted();
+                throw noThread;
+            }
             try {
                 return going.get();
             } catch (ExecutionException failed) {

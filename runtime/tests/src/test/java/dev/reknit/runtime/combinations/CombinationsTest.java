@@ -21,6 +21,7 @@ import dev.reknit.runtime.scenario.Mode;
 import dev.reknit.runtime.scenario.Play;
 import dev.reknit.runtime.scenario.Script;
 import dev.reknit.runtime.scenario.Script.Attempt;
+import dev.reknit.runtime.scenario.Staged;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.VirtualTime;
 import java.io.IOException;
@@ -223,7 +224,7 @@ class CombinationsTest {
         try (Environment.Binding ignored = environment.bind()) {
             Guarded guarded = Play.guarded(TimeoutBulkhead.class);
             CompletableFuture<@Nullable Object> result =
-                    Play.begin(guarded, Script.of(CompletableFuture::new)).toCompletableFuture();
+                    Play.begin(guarded, Script.of(Staged::cancellable)).toCompletableFuture();
             assertThat(environment.states().all(Permits.class).get(0).state().running())
                     .isEqualTo(1);
             result.cancel(true);

@@ -11,6 +11,7 @@ import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
+import dev.reknit.runtime.scenario.Staged;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -154,7 +155,7 @@ class MillionCallsTest {
     private void cancel() throws IOException {
         CompletionStage<Object> guarded = patient.stage(() -> {
             attempts.increment();
-            return new CompletableFuture<>();
+            return Staged.cancellable();
         });
         assertThat(guarded.toCompletableFuture().cancel(true)).isTrue();
         cancelled.increment();
@@ -179,9 +180,7 @@ class MillionCallsTest {
 
     private CompletionStage<Object> staged(SplittableRandom random) throws Exception {
         attempts.increment();
-        return random.nextInt(HANGING) == 0
-                ? new CompletableFuture<>()
-                : CompletableFuture.completedFuture(outcome(random));
+        return random.nextInt(HANGING) == 0 ? Staged.cancellable() : CompletableFuture.completedFuture(outcome(random));
     }
 
     private static Object outcome(SplittableRandom random) throws Exception {

@@ -24,4 +24,11 @@ public final class Staged {
         // The mode of a script that nobody plays hands an attempt's result over as it is.
         return Script.of(source::get);
     }
+
+    /** Returns a future that listens for its cancellation, as that of a client does, so that cancelling ends its work. */
+    public static CompletableFuture<Object> cancellable() {
+        CompletableFuture<Object> future = new CompletableFuture<>();
+        var unused = future.whenComplete((value, failure) -> {});
+        return future;
+    }
 }
