@@ -106,7 +106,7 @@ final class HedgeCases {
 
         @Hedge(mode = TimeoutMode.DETACH, executor = ForkJoinPool.class)
         @Expect(
-                "warning: @Hedge.executor = ForkJoinPool.class: has no effect on a method that returns a stage, whose caller never waits; remove it")
+                "warning: @Hedge.executor = java.util.concurrent.ForkJoinPool: has no effect on a method that returns a stage, whose caller never waits; remove it")
         CompletionStage<String> executor() {
             return new CompletableFuture<>();
         }

@@ -164,7 +164,7 @@ final class TimeoutCases {
 
         @Timeout(executor = ForkJoinPool.class)
         @Expect(
-                "warning: @Timeout.executor = ForkJoinPool.class: has no effect unless a blocking method has mode = ABANDON or DETACH; set the mode, or remove it")
+                "warning: @Timeout.executor = java.util.concurrent.ForkJoinPool: has no effect unless a blocking method has mode = ABANDON or DETACH; set the mode, or remove it")
         void onCallersThread() {}
     }
 }
