@@ -109,7 +109,8 @@ public @interface RateLimit {
 
     /**
      * Whether a delay that the callee asks for pauses the limit for all calls that share it. The delay comes from a
-     * {@link RetryAfter} failure or from a {@link Classifier}. During the pause, calls wait up to {@link #maxWait()} or
+     * {@link RetryAfter} failure or from a {@link Classifier}, and is capped by {@link Classify#maxRetryAfter()}.
+     * During the pause, calls wait up to {@link #maxWait()} or
      * are rejected. It cannot be combined with {@link #shared()}.
      */
     boolean pauseOnRetryAfter() default false;

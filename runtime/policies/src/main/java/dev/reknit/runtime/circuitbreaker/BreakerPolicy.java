@@ -142,7 +142,7 @@ final class BreakerPolicy implements Policy {
     /** An attempt has ended for which there was a layer. */
     void ended(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
-        if (failure != null && isNeutral(run, failure)) {
+        if (isNeutral(run)) {
             breaker.forget(ticket, clock());
             return;
         }
@@ -159,10 +159,15 @@ final class BreakerPolicy implements Policy {
         breaker.ended(ticket, failed, clock());
     }
 
-    /** Returns whether a failure says nothing about the callee. MicroProfile specifies that every outcome counts. */
-    private boolean isNeutral(Run run, Throwable failure) {
-        return !method.isIntercepted()
-                && ((run.wasNotStarted() && !failures.lists(failure.getClass())) || isLocal(run, failure));
+    /** Returns whether an outcome says nothing about the callee. MicroProfile specifies that every outcome counts. */
+    private boolean isNeutral(Run run) {
+        Throwable failure = run.failure();
+        if (method.isIntercepted()) {
+            return false;
+        }
+        return failure == null
+                ? run.classification().isNeutral(run.self(), run.value(), null)
+                : (run.wasNotStarted() && !failures.lists(failure.getClass())) || isLocal(run, failure);
     }
 
     private boolean isLocal(Run run, Throwable failure) {
@@ -170,7 +175,8 @@ final class BreakerPolicy implements Policy {
             return !all.failures().isEmpty() && all.failures().stream().allMatch(each -> isLocal(run, each.failure()));
         }
         return !FailureMatcher.isCausedBy(failure, AllInstancesFailedException.class)
-                && FailureMatcher.hasCause(failure, this::isUncountedRejection);
+                && (FailureMatcher.hasCause(failure, this::isUncountedRejection)
+                        || run.classification().isNeutral(run.self(), null, failure));
     }
 
     private boolean isUncountedRejection(Throwable failure) {

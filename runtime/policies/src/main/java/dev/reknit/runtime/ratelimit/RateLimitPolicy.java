@@ -166,9 +166,11 @@ final class RateLimitPolicy implements Policy {
         if (!pauses || (failure != null && FailureMatcher.isCausedBy(failure, RateLimitException.class))) {
             return;
         }
-        long nanos = Math.min(
+        long longest = Math.min(
                 RateLimitNumbers.LONGEST_NANOS,
-                TimeUnit.NANOSECONDS.convert(run.verdict().delay()));
+                run.classification().maxRetryAfter().toNanos());
+        long nanos =
+                Math.min(longest, TimeUnit.NANOSECONDS.convert(run.verdict().delay()));
         RateLimiter limiter;
         do {
             limiter = nanos == 0 ? null : find(run.self(), run.key());

@@ -8,10 +8,13 @@ import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.Classifier;
+import dev.reknit.Classify;
 import dev.reknit.RateLimit;
 import dev.reknit.RateLimitException;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
+import dev.reknit.Verdict;
 import dev.reknit.runtime.scenario.EveryMode;
 import dev.reknit.runtime.scenario.Guarded;
 import dev.reknit.runtime.scenario.Mode;
@@ -42,6 +45,22 @@ class BreakerOptionsTest {
 
     @CircuitBreaker(requestVolumeThreshold = 1)
     interface Plain {}
+
+    @CircuitBreaker(requestVolumeThreshold = 1)
+    @Classify(OwnDeadline.class)
+    interface Classified {}
+
+    static final class OwnDeadline implements Classifier {
+        @Override
+        public @Nullable Verdict classify(Throwable failure) {
+            return null;
+        }
+
+        @Override
+        public boolean isLocal(Throwable failure) {
+            return failure instanceof IllegalStateException;
+        }
+    }
 
     @CircuitBreaker(requestVolumeThreshold = 1)
     @Timeout(100)
@@ -122,6 +141,17 @@ class BreakerOptionsTest {
             series.failure(guarded, Script.throwing(new IllegalStateException(new BulkheadException("full"))));
             assertThat(breaker(series).view().calls()).isZero();
             assertThat(breaker(series).state()).isEqualTo(BreakerState.CLOSED);
+        }
+    }
+
+    @EveryMode
+    void failureThatAClassifierCallsLocal_doesNotCount(Mode mode) {
+        try (Series series = new Series(mode)) {
+            Guarded guarded = Play.guarded(Classified.class);
+            series.failure(guarded, Script.throwing(new IllegalStateException()));
+            assertThat(breaker(series).view().calls()).isZero();
+            assertThat(fail(series, guarded)).isInstanceOf(IOException.class);
+            assertThat(breaker(series).state()).isEqualTo(BreakerState.OPEN);
         }
     }
 

@@ -143,6 +143,15 @@ class WeightsAndPausesTest {
     }
 
     @Test
+    void absurdPause_isCapped(VirtualTime time) {
+        assertThatThrownBy(() -> api.ofTenant("a", Duration.ofSeconds(Long.MAX_VALUE)))
+                .isInstanceOf(Busy.class);
+        assertThatThrownBy(() -> api.ofTenant("a", null)).isInstanceOf(RateLimitException.class);
+        time.advance(Duration.ofMinutes(1));
+        api.ofTenant("a", null);
+    }
+
+    @Test
     void withoutTheOption_nobodyPauses() {
         assertThatThrownBy(() -> api.withoutOption(Duration.ofSeconds(30))).isInstanceOf(Busy.class);
         api.withoutOption(null);
