@@ -20,7 +20,8 @@ import java.time.temporal.ChronoUnit;
  *
  * <p>Set either {@link #value()} or {@link #fallbackMethod()}; with {@link #lastKnownGood()}, both are optional. An
  * exception of the fallback reaches the caller, with the original failure attached as suppressed. For a method that
- * returns a {@link java.util.concurrent.CompletionStage}, the fallback returns a stage too.
+ * returns a {@link java.util.concurrent.CompletionStage}, the fallback returns a stage too. If the fallback replaces an
+ * {@link InterruptedException}, the thread's interrupt flag is set again.
  *
  * <p>On a class or interface, it applies to every instance method that is not private, abstract or synthetic. A method
  * annotation replaces the class annotation. Subclasses and implementations inherit it for the methods that they

@@ -10,6 +10,7 @@ import dev.reknit.runtime.event.Event.AttemptEnded;
 import dev.reknit.runtime.input.Inputs;
 import dev.reknit.runtime.internal.DurableAttempts;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.internal.UnfinishedWork;
 import dev.reknit.runtime.repeat.AttemptMark;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -90,6 +91,12 @@ public final class Run {
 
     /** Whether the outcome is final, so that results which arrive now are late. */
     private volatile boolean delivered;
+
+    /** Null unless a bulkhead needs to know when the work of the attempt has ended. */
+    private volatile @Nullable UnfinishedWork unfinishedWork;
+
+    /** Whether the latest attempt ended before the body ran. */
+    private boolean notStarted;
 
     private boolean over;
     private boolean fallback;
@@ -236,10 +243,45 @@ public final class Run {
 
     /** Makes a policy's rejection the outcome. The attempt was not started. */
     void reject(Throwable rejection) {
+        notStarted();
         fail(rejection);
         if (verdict().repeat() != Repeat.NEVER) {
             verdict = verdict().with(Repeat.ALWAYS);
         }
+    }
+
+    /**
+     * Records that the latest attempt has ended before the body ran.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void notStarted() {
+        notStarted = true;
+    }
+
+    /** Returns whether the latest attempt ended before the body ran, such as by a rejection or in a queue. */
+    public boolean wasNotStarted() {
+        return notStarted;
+    }
+
+    /**
+     * Returns the work that keeps the permit of the attempt; null if it has no permit.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @SuppressWarnings("exports")
+    public @Nullable UnfinishedWork unfinishedWork() {
+        return unfinishedWork;
+    }
+
+    /**
+     * Sets where the work of the attempt is registered; null for nowhere.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    @SuppressWarnings("exports")
+    public void unfinishedWork(@Nullable UnfinishedWork work) {
+        unfinishedWork = work;
     }
 
     /** Returns the classification of the current outcome. */
@@ -380,6 +422,7 @@ public final class Run {
 
     /** An attempt is about to be made. */
     void attemptBegins() {
+        notStarted = false;
         if (environment.isFollowed() && !(method instanceof PooledMethod)) {
             int attempt = followed == null ? 1 : followed.attempt + 1;
             followed = new Followed(attempt, environment.clock().nanoTime());
@@ -522,15 +565,19 @@ public final class Run {
     }
 
     /**
-     * Cancelling a plain future that nothing listens to does not stop its work, but loses the value. If that needs to be
-     * closed, the policies therefore get a copy to cancel.
+     * Cancelling a plain future that nothing listens to does not stop its work, but hides its value and its end. If
+     * the value needs to be closed or a permit released, the policies therefore get a copy to cancel.
      */
     private @Nullable Object keepingLateValue(@Nullable Object result) {
+        UnfinishedWork work = unfinishedWork;
         if (result instanceof CompletableFuture<?> future
-                && way.hasCloseableValues()
+                && (way.hasCloseableValues() || (work != null && !future.isDone()))
                 && future.getClass() == CompletableFuture.class
                 && future.getNumberOfDependents() == 0) {
             var unused = future.thenAccept(this::track);
+            if (work != null) {
+                work.add(future);
+            }
             return future.copy();
         }
         return result;

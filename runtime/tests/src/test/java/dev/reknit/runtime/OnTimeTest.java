@@ -3,9 +3,12 @@ package dev.reknit.runtime;
 import static dev.reknit.runtime.Guard.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.Bulkhead;
+import dev.reknit.BulkheadException;
 import dev.reknit.Hedge;
+import dev.reknit.RefusedCallException;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
@@ -225,8 +228,17 @@ class OnTimeTest {
 
     @Test
     @Tag("integration")
-    void allThreadsAreTaken_thatIsToldAndAttemptsWaitForTheirTime() throws Exception {
-        run("-Dreknit/threads/max=1", WithOneThread.class, "[ThreadsExhausted[threads=1]]");
+    void shareOfThreadsIsUsedUp_thatIsReportedAndAttemptsAreRejected() throws Exception {
+        run("-Dreknit/threads/max=1", WithOneThread.class, "[BULKHEAD_FULL]");
+    }
+
+    @Test
+    @Tag("integration")
+    void virtualThreadsAreConfigured_attemptsRunOnThemOrAreRefused() throws Exception {
+        run(
+                "-Dreknit/threads/virtual=true",
+                WithVirtualThreads.class,
+                Runtime.version().feature() >= 21 ? "VirtualThread" : "RefusedCallException");
     }
 
     /** Runs a program to its end; the last line that it says is to be a certain one. */
@@ -254,17 +266,28 @@ class OnTimeTest {
             Environment.system().add(events::add);
             Guard abandoning = Guard.of("abandoning", limit(20).with(Timeout::mode, TimeoutMode.ABANDON));
             OnTimeTest body = new OnTimeTest();
-            CountDownLatch begun = new CountDownLatch(1);
-            while (begun.getCount() > 0) { // on a slow machine the time may be up before it begins
-                assertThatThrownBy(() -> abandoning.run(() -> {
-                            begun.countDown();
-                            body.block();
-                        }))
-                        .isInstanceOf(TimeoutException.class);
+            Throwable failure;
+            do { // On a slow machine, the time may be up before an attempt begins.
+                failure = catchThrowable(() -> abandoning.run(body::block));
+            } while (failure instanceof TimeoutException);
+            assertThat(failure).isInstanceOf(BulkheadException.class);
+            events.removeIf(each -> !(each instanceof Event.CallRejected));
+            System.out.println(events.stream().map(Event::kind).distinct().toList());
+        }
+    }
+
+    /** Runs in a process of its own, whose attempts are to have virtual threads. */
+    static final class WithVirtualThreads {
+        private WithVirtualThreads() {}
+
+        public static void main(String[] args) {
+            Guard abandoning = Guard.of("abandoning", limit(60_000).with(Timeout::mode, TimeoutMode.ABANDON));
+            try {
+                System.out.println(
+                        abandoning.call(Thread::currentThread).getClass().getSimpleName());
+            } catch (RefusedCallException olderJava) {
+                System.out.println(olderJava.getClass().getSimpleName());
             }
-            assertThatThrownBy(() -> abandoning.run(() -> {})).isInstanceOf(TimeoutException.class);
-            events.removeIf(each -> !(each instanceof Event.ThreadsExhausted));
-            System.out.println(events);
         }
     }
 

@@ -58,6 +58,7 @@ public record Key(String type, String method, String parameters, String policy, 
             "reknit/telemetry",
             "reknit/threads/max",
             "reknit/threads/most",
+            "reknit/threads/virtual",
             "reknit/verify");
 
     /**

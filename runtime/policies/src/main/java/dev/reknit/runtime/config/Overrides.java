@@ -150,7 +150,8 @@ public final class Overrides {
                 () -> explicit.get().contains(name) ? overridden(written, name, value) : Optional.empty()));
         return withDefaults(
                 changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes),
-                name -> changes.containsKey(name) || explicit.get().contains(name));
+                name -> origins.containsKey(policy + '/' + name)
+                        || explicit.get().contains(name));
     }
 
     /** Returns whether a key that names this method or its class sets an attribute of an annotation. */
@@ -213,21 +214,20 @@ public final class Overrides {
                 settings.put(each.getName(), setting);
             }
         }
-        Map<String, Object> changes = new LinkedHashMap<>();
+        Class<? extends Annotation> type = written.annotationType();
         List<SettingException> refused = new ArrayList<>();
-        settings.forEach((name, setting) -> {
-            Method attribute =
-                    Policies.attribute(written.annotationType(), name).orElseThrow();
-            try {
-                Object value =
-                        Values.parse(setting, attribute, unit -> unit(written, unit, settings.get(unit)), this::load);
-                changes.put(name, value instanceof List<?> elements ? array(attribute, elements) : value);
-                origins.put(policy + '/' + name, setting);
-            } catch (SettingException wrong) {
-                refused.add(wrong);
-            }
-        });
+        Map<String, Object> changes = Values.parseAll(
+                type,
+                settings,
+                name -> (Long) read(written, name),
+                name -> (ChronoUnit) read(written, name),
+                this::load,
+                (name, wrong) -> refused.add(wrong));
         SettingException.throwAny(refused);
+        settings.forEach((name, setting) -> origins.put(policy + '/' + name, setting));
+        changes.replaceAll((name, value) -> value instanceof List<?> elements
+                ? array(Policies.attribute(type, name).orElseThrow(), elements)
+                : value);
         return changes;
     }
 
@@ -254,15 +254,6 @@ public final class Overrides {
         return value instanceof Class<?> type
                 ? type.getName()
                 : value instanceof Enum<?> one ? one.name() : value.toString();
-    }
-
-    /** The unit in force: what is configured, else what was written. */
-    private ChronoUnit unit(Annotation written, String name, @Nullable Setting configured) {
-        Method attribute = Policies.attribute(written.annotationType(), name).orElseThrow();
-        return (ChronoUnit)
-                (configured == null
-                        ? SyntheticAnnotation.read(attribute, written)
-                        : Values.parse(configured, attribute, unit -> ChronoUnit.NANOS, this::load));
     }
 
     private Class<?> load(String name, Class<?> bound) {
