@@ -1,5 +1,7 @@
 package com.acme.everyday;
 
+import dev.reknit.programs.Program;
+
 /** What is done with the game. */
 final class GameUses extends Uses<Game> {
     GameUses() {
@@ -25,7 +27,7 @@ final class GameUses extends Uses<Game> {
                 });
         other("game.order().add(%b);", (game, a, b) -> game.order().add(b));
         other(
-                "if (game.player(%a) instanceof Human human) human.name.append(%t);",
+                "if (game.player(%a) instanceof Human human) human.name.append(%t);" + Program.Use.UNTRACKED,
                 (game, a, b) -> {
                     if (game.player(a) instanceof Game.Human human) {
                         human.name.append(word(b));

@@ -14,14 +14,18 @@ import java.util.function.UnaryOperator;
 final class Classes extends URLClassLoader {
     private final UnaryOperator<String> constants;
 
-    private Classes(URL place, UnaryOperator<String> constants) {
+    /** Gives the name of the file for that of a class. */
+    private final UnaryOperator<String> files;
+
+    private Classes(URL place, UnaryOperator<String> constants, UnaryOperator<String> files) {
         super(new URL[] {place}, Classes.class.getClassLoader());
         this.constants = constants;
+        this.files = files;
     }
 
     static Classes in(Path place) {
         try {
-            return new Classes(place.toUri().toURL(), UnaryOperator.identity());
+            return new Classes(place.toUri().toURL(), UnaryOperator.identity(), UnaryOperator.identity());
         } catch (MalformedURLException impossible) {
             throw new AssertionError(impossible);
         }
@@ -29,12 +33,20 @@ final class Classes extends URLClassLoader {
 
     /** The same classes, with an entry of their constant pools replaced by one of equal length. */
     Classes replacing(String constant, String replacement) {
-        return new Classes(getURLs()[0], bytes -> constants.apply(bytes).replace(constant, replacement));
+        return new Classes(getURLs()[0], bytes -> constants.apply(bytes).replace(constant, replacement), files);
+    }
+
+    /** A release in which a part of all names is replaced by one of equal length. It lacks the classes of all others. */
+    Classes renaming(String part, String replacement) {
+        return new Classes(
+                getURLs()[0],
+                bytes -> constants.apply(bytes).replace(part, replacement),
+                name -> name.contains(replacement) ? name.replace(replacement, part) : name.replace(part, "absent"));
     }
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        URL file = findResource(name.replace('.', '/') + ".class");
+        URL file = findResource(files.apply(name).replace('.', '/') + ".class");
         if (file == null) {
             throw new ClassNotFoundException(name);
         }

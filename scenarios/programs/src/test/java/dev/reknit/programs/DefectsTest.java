@@ -28,6 +28,15 @@ class DefectsTest {
             new Defect("other threads are not seen", "TouchLog", "joining", "joining"),
             new Defect("a call is acknowledged before the fsync", "RedoCall", "", "awaitCall"));
 
+    static final List<Defect> OF_OWNERSHIP = List.of(
+            new Defect("a moved part keeps its owner", "ObjectTable", "claim", "takeOver|share"),
+            new Defect("a former owner is not notified", "CallChanges", "isOurs", "notifyOthers"),
+            new Defect("a part that has come back is ignored", "CallChanges", "isOurs", "add"),
+            new Defect("dates in a moved part are not shared", "SharedParts", "", "shareUnmarkedIn"),
+            new Defect("a copy counts as its original", "Keeper", "bound", "identityHashCode"),
+            new Defect("a copier overwrites the mark", "ScopeTouches", "", "restoreIdentity"),
+            new Defect("a rollback skips copied parts", "UndoLog", "look", "copy"));
+
     static final List<Defect> OF_CALLS = List.of(
             new Defect("the undo log is taken for the list of all changes", "Keeper", "written", "told"),
             new Defect("changes outside of calls are not logged before the next call", "CommandCall", "", "beforeCall"),
@@ -44,6 +53,14 @@ class DefectsTest {
     @FieldSource("OF_EFFECTS")
     void defectOfEffectLogging_isFound(Defect defect) {
         assertFound(defect, OfficePrograms.class);
+    }
+
+    @ParameterizedTest
+    @FieldSource("OF_OWNERSHIP")
+    void defectOfOwnership_isFoundByVerification(Defect defect) {
+        assertThatThrownBy(() -> new Mutant(defect).run(ShippingPrograms.class))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("Verification of");
     }
 
     @ParameterizedTest
@@ -117,12 +134,31 @@ class DefectsTest {
         }
     }
 
+    /** Random programs that move and copy parcels. */
+    static final class ShippingPrograms implements Runnable {
+        @Override
+        public void run() {
+            run(PROGRAMS);
+        }
+
+        static void run(int count) {
+            for (long seed = 1; seed <= count; seed++) {
+                try {
+                    new ShippingTrial(seed, ShippingTest.SMALL).run();
+                } catch (Throwable found) {
+                    throw new AssertionError("seed " + seed + ": " + found.getMessage(), found);
+                }
+            }
+        }
+    }
+
     /** Some of it: all are run without a defect by {@link ProgramsTest}. */
     static final class Beginning implements Runnable {
         @Override
         public void run() {
             Suite.run(5);
             OfficePrograms.run(5);
+            ShippingPrograms.run(1);
         }
     }
 }

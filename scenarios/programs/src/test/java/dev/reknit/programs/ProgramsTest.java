@@ -16,6 +16,11 @@ class ProgramsTest {
     }
 
     @Test
+    void programsWithoutFallbackComparisons_passVerification() throws InterruptedException {
+        Trials.run(Version.VERIFIED, PROGRAMS / 2, UnaryOperator.identity());
+    }
+
+    @Test
     void programsThatLogCalls_findWhatWasAcknowledged() throws InterruptedException {
         Trials.run(Version.LOGGING_CALLS, PROGRAMS / 2, UnaryOperator.identity());
     }

@@ -3,6 +3,7 @@ package dev.reknit.programs;
 import dev.reknit.programs.Told.Outcome;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RecoveryEvent;
+import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.FolderStoreSettings;
 import dev.reknit.runtime.store.LogSettings;
@@ -29,6 +30,7 @@ final class Run implements AutoCloseable, Player.Listener {
     private final Program program;
     private final List<Throwable> broken = new CopyOnWriteArrayList<>();
     private CommitCheck commits;
+    private Environment.Binding verification = () -> {};
 
     Run(Program program, SimulatedDisk disk, FolderStoreSettings settings) {
         this.program = program;
@@ -36,6 +38,11 @@ final class Run implements AutoCloseable, Player.Listener {
         this.settings = settings;
         environment.add(events);
         binding = environment.bind();
+    }
+
+    /** Verifies its calls from now on, without fallback comparisons. */
+    void verify() {
+        verification = Verification.enable(environment, Verification.Level.STRICT);
     }
 
     /** Constructs the objects, and returns what they found. */
@@ -114,6 +121,7 @@ final class Run implements AutoCloseable, Player.Listener {
     /** It is over. */
     @Override
     public void close() {
+        verification.close();
         binding.close();
     }
 }

@@ -58,7 +58,11 @@ final class Trial {
             if (!start(run)) {
                 return false;
             }
-            run.checkCommits(plan.objects(), version.ofRun(runs));
+            if (version.isVerified()) {
+                run.verify();
+            } else {
+                run.checkCommits(plan.objects(), version.ofRun(runs));
+            }
             loss = leg.seed();
             disk.crashAt(leg.crashAt() == 0 ? 0 : disk.operations() + leg.crashAt());
             List<Told> told = run.play(leg.steps());

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.state.Marked;
+import dev.reknit.runtime.state.TrackedCollection;
 import java.util.function.Consumer;
 
 /**
@@ -58,6 +59,10 @@ public final class Audit {
     }
 
     private boolean isChanged(Marked object, boolean read) {
+        if (object instanceof TrackedCollection) {
+            // A copier has overwritten the mark of an element, and so its number.
+            return walk.metUnnumbered() && table.isSaved(object);
+        }
         long number = table.keeper().number(object);
         if (!table.prints().has(number)) {
             return false;

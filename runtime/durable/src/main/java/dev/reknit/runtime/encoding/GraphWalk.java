@@ -16,6 +16,9 @@ final class GraphWalk {
     private final Set<Object> others = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final Consumer<Object> meet = this::meet;
 
+    private boolean incomplete;
+    private boolean metUnnumbered;
+
     GraphWalk(ObjectTable table, Object root) {
         this.table = table;
         this.root = root;
@@ -38,7 +41,27 @@ final class GraphWalk {
      */
     boolean read() {
         Object object = ahead.remove();
-        return (object == root || mayLeadOn(object)) && table.trial().write(object, meet);
+        metUnnumbered = false;
+        if (object != root && !mayLeadOn(object)) {
+            return false;
+        }
+        boolean read = table.trial().write(object, meet);
+        incomplete |= !read;
+        return read;
+    }
+
+    /** Returns whether an object could not be read, so that the walk may have missed others. */
+    boolean isIncomplete() {
+        return incomplete;
+    }
+
+    boolean hasMet(long number) {
+        return numbered.has(number);
+    }
+
+    /** Returns whether the object that was read last refers to a tracked one without a number. */
+    boolean metUnnumbered() {
+        return metUnnumbered;
     }
 
     private static boolean mayLeadOn(Object object) {
@@ -50,6 +73,7 @@ final class GraphWalk {
     private void meet(Object object) {
         long number = table.number(object);
         if (number == 0) {
+            metUnnumbered |= table.isTold(object) && !SaveableSerializer.isOwner(object);
             if (others.add(object)) {
                 ahead.add(object);
             }

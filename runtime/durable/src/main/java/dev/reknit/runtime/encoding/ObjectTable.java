@@ -6,9 +6,14 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.collections.KeyCount;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -56,10 +61,10 @@ public final class ObjectTable extends Numbers {
     /** How many bytes the objects took that were compared last, and since. */
     private long compared;
 
-    /** Whether an object that bears a mark is among the others, since another keeper has it. */
+    /** Whether an object that bears a mark is among the others. */
     private boolean shared;
 
-    /** Those that got their numbers here and bear the mark of another keeper. */
+    /** The newly numbered objects that other graphs may still have. */
     private List<Marked> foreign = new ArrayList<>(0);
 
     /** The class of the object that was looked at last and tells of all. */
@@ -95,6 +100,21 @@ public final class ObjectTable extends Numbers {
 
         /** A call on another object has taken back what it had written, and is over; may wait. */
         default void takenBackByAnother() {}
+
+        /** An object was written that other graphs may have, too. This one may have given it away. */
+        default void sharedWritten(Object part) {
+            written(part);
+        }
+
+        /** Returns whether the graph exchanges objects with others. */
+        default boolean allowsTakeover() {
+            return false;
+        }
+
+        /** Returns whether the graph will never be saved again. */
+        default boolean isClosed() {
+            return false;
+        }
 
         /** Returns whether a graph is compared as a whole because it is small. */
         default boolean allowsFallbacks() {
@@ -182,6 +202,21 @@ public final class ObjectTable extends Numbers {
         }
 
         @Override
+        protected void sharedWritten(Object part) {
+            listener.sharedWritten(part);
+        }
+
+        @Override
+        protected boolean allowsTakeover() {
+            return listener.allowsTakeover();
+        }
+
+        @Override
+        protected boolean isClosed() {
+            return listener.isClosed();
+        }
+
+        @Override
         protected void toldOfOrder(Marked table) {
             listener.reordered(table);
         }
@@ -202,7 +237,7 @@ public final class ObjectTable extends Numbers {
         return keeper instanceof Marks marks ? marks.listener : null;
     }
 
-    /** The objects that were met for the first time since this was last asked, and are kept by others, who may have given them away. */
+    /** Returns the objects that got their numbers since the last call, and that other graphs may still have. */
     public List<Marked> takeForeign() {
         if (foreign.isEmpty()) {
             return List.of();
@@ -212,6 +247,11 @@ public final class ObjectTable extends Numbers {
         return taken;
     }
 
+    /** Returns whether {@link #takeForeign} has any. */
+    public boolean hasForeign() {
+        return !foreign.isEmpty();
+    }
+
     /** Whether a part can still be reached. Goes through the whole graph, but not into objects that have a state of their own. */
     public boolean reaches(Object root, Object part) {
         GraphWalk walk = new GraphWalk(this, root);
@@ -219,6 +259,51 @@ public final class ObjectTable extends Numbers {
             boolean unused = walk.read();
         }
         return !walk.isDone();
+    }
+
+    /**
+     * Searches the graph for saved parts, and takes over those that it reaches. If one is missing, the search has seen
+     * the whole graph, and all unreachable objects count as unsaved from now on: they may still refer to that part.
+     *
+     * @param parts by identity; the reached ones are removed
+     * @param reached takes those; also all others if an object cannot be read
+     */
+    public void search(Object root, Set<Object> parts, Consumer<Object> reached) {
+        GraphWalk walk = new GraphWalk(this, root);
+        while (!walk.isDone() && !parts.isEmpty()) {
+            Object next = walk.next();
+            if (parts.remove(next)) {
+                if (next instanceof Marked marked && marks.number(marked) != 0) {
+                    boolean unused = marks.takeOver(marked, marks.number(marked));
+                }
+                reached.accept(next);
+            }
+            boolean unused = walk.read();
+        }
+        if (walk.isIncomplete()) {
+            parts.forEach(reached);
+            parts.clear();
+        } else if (!parts.isEmpty()) {
+            saved.forEach(number -> {
+                if (!walk.hasMet(number)) {
+                    forget(number);
+                }
+            });
+        }
+    }
+
+    /** Has the other graphs that may have a part notified of changes to the arrays, dates and the like in it. */
+    public void shareUnmarkedIn(Marked part) {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
+        Deque<Object> ahead = new ArrayDeque<>(List.of(part));
+        while (!ahead.isEmpty()) {
+            forEachCompared(ahead.remove(), each -> {
+                if (!(each instanceof Marked) && seen.add(each)) {
+                    marks.shareUnmarked(each, part);
+                    ahead.add(each);
+                }
+            });
+        }
     }
 
     /** Whose marks the objects bear. */
@@ -261,6 +346,9 @@ public final class ObjectTable extends Numbers {
             long number = next;
             put(object, number);
             return number;
+        }
+        if (!looksOn && object instanceof Marked marked && marks.number(marked) == 0) {
+            boolean unused = claim(marked, known); // It was released, and has come back.
         }
         watch(object, known);
         saved.add(known);
@@ -306,21 +394,21 @@ public final class ObjectTable extends Numbers {
 
     /** Notes the number that an object has in what was read. */
     void put(Object object, long number) {
-        if (looksOn) {
+        if (looksOn || !(object instanceof Marked marked && claim(marked, number) && isTold(object))) {
             others.put(object, number);
-        } else if (!isTold(object) || !marks.keep((Marked) object, number)) {
-            others.put(object, number);
-            if (object instanceof Marked marked) {
-                shared = true;
-                if (marks.share(marked)) {
-                    foreign.add(marked);
-                } else if (marked.reknit$mark() == 0) {
-                    boolean unused = watch(marked); // It is compared, but woven code tells of what it does to it.
-                }
-            }
+            shared |= object instanceof Marked;
         }
         saved.add(number);
         next = Math.max(next, number + 1);
+    }
+
+    /** Becomes the owner of an object, or else a sharer; returns whether the mark has the number. */
+    private boolean claim(Marked object, long number) {
+        boolean owns = marks.takeOver(object, number);
+        if (owns ? Keeper.isShared(object) : marks.share(object)) {
+            foreign.add(object);
+        }
+        return owns;
     }
 
     /** Whether every write to an object is told or logged. */
@@ -335,8 +423,10 @@ public final class ObjectTable extends Numbers {
 
     /** What is written to an object from now on is told. */
     void watch(Object object, long number) {
-        if (object instanceof Marked marked && marked.reknit$mark() >= 0 && marks.keeps(marked)) {
+        if (object instanceof Marked marked && marked.reknit$mark() >= 0 && marks.number(marked) == number) {
             boolean unused = marks.keep(marked, number);
+        } else if (!looksOn && object instanceof Marked marked && Keeper.isShared(marked)) {
+            boolean unused = marks.keep(marked, marks.number(marked));
         }
     }
 

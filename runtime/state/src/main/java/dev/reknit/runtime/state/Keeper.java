@@ -1,7 +1,5 @@
 package dev.reknit.runtime.state;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -9,7 +7,6 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +18,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A mark has, from its lower end, the number that the keeper gave to the object (0 if it has none yet), the keeper's own, and in the
  * sign whether the object is <i>watched</i>; the bit below says whether it is to be told when the object hands out what cannot tell by itself. A write looks at the sign only. The first one after the object was watched ends that and is told, so
- * the writes after it cost nothing. An object has one keeper; another state that holds it, too, has to compare it.
+ * the writes after it cost nothing.
+ *
+ * <p>An object has one <i>owner</i>: the keeper that has numbered it last. A keeper cannot know at once whether its
+ * state has given the object away, so a former owner stays a {@linkplain Sharers sharer}. It keeps its number and is
+ * notified of writes, until it has searched its state and {@linkplain #release released} the object.
+ *
+ * <p>A mark with a number is {@linkplain #bound bound} to the identity of its object. Reflection may copy it to another
+ * object, where it decodes to no keeper's number.
  *
  * <p>A write and the watching of its object race: the write may be seen by nobody if it is made while the object is read. Who reads objects that it has
  * just begun to watch therefore reads them once more, later. A write that comes later than that is told: the mark is volatile, so no compiler looks at
@@ -34,7 +38,11 @@ public abstract class Keeper {
     private static final long NUMBERS = (1L << NUMBER_BITS) - 1;
     private static final long WATCHED = Long.MIN_VALUE;
     private static final long ASKED = WATCHED >>> 1;
-    static final long KEEPERS = (1L << Long.SIZE - 2 - NUMBER_BITS) - 1;
+    private static final long SHARED = ASKED >>> 1;
+    private static final long FLAGS = WATCHED | ASKED | SHARED;
+    private static final int FLAG_BITS = 3;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+    static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
     static final AtomicLong LAST = new AtomicLong();
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
@@ -48,16 +56,6 @@ public abstract class Keeper {
             LOCKS[i] = new Object();
         }
     }
-
-    /** The numbers of those who have an object that bears the mark of another one. By identity. */
-    private static final class Sharers {
-        // In a class of its own, so that Caffeine is loaded only if it is needed.
-        static final Cache<Object, Set<Long>> CACHE =
-                Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
-    }
-
-    /** Whether there was ever such an object. */
-    private static volatile boolean anyShared;
 
     private static final class Reference extends WeakReference<Keeper> {
         private final long id;
@@ -82,6 +80,8 @@ public abstract class Keeper {
     /** Another one that is not in use any more, and whose objects are this one's; 0 if none was met. */
     private long gone;
 
+    private volatile boolean sharesUnmarked;
+
     /** Creates one that knows no object. */
     protected Keeper() {
         for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
@@ -97,47 +97,89 @@ public abstract class Keeper {
 
     // ---- what the owner of the state does
 
-    /** Whether an object bears a mark of this keeper. */
+    /** Returns whether this keeper owns an object. */
     public final boolean keeps(Marked object) {
-        return keeper(object.reknit$mark()) == id;
+        return owner(object) == id;
     }
 
-    /** The number that this keeper gave to an object; 0 if it gave none. */
+    /** Returns the number that this keeper gave to an object, as its owner or a sharer; 0 if it gave none. */
     public final long number(Marked object) {
         long mark = object.reknit$mark();
-        long number = (mark & NUMBERS) ^ salt;
-        return keeper(mark) == id && number != salt && number <= highest ? number : 0;
+        long claim = bound(object, mark);
+        if (keeper(claim) == id || (mark & SHARED) == 0) {
+            return numberIn(claim);
+        }
+        synchronized (lock(object)) {
+            return numberIn(keeps(object) ? bound(object, object.reknit$mark()) : Sharers.claim(object, id));
+        }
+    }
+
+    private long numberIn(long claim) {
+        long number = (claim & NUMBERS) ^ salt;
+        return keeper(claim) == id && number != salt && number <= highest ? number : 0;
     }
 
     /**
-     * Gives an object a number, or 0 for none yet, and watches it from now on.
+     * Gives an object a number, or 0 for none yet, and watches it from now on. A sharer only renews the watch.
      *
-     * @return false if another keeper has given it a number and is still in use, or the number is too large: the object is not marked then
+     * @return false if another keeper has given it a number and is still in use, or the mark cannot hold the number
      */
     public final boolean keep(Marked object, long number) {
-        if (number > NUMBERS || (number != 0 && number == salt)) {
+        return claim(object, number, false);
+    }
+
+    /**
+     * As {@link #keep}, but takes the object from another keeper if both {@linkplain #allowsTakeover allow} that. The
+     * former owner becomes a sharer, unless it is closed.
+     */
+    public final boolean takeOver(Marked object, long number) {
+        return claim(object, number, allowsTakeover());
+    }
+
+    private boolean claim(Marked object, long number, boolean takesOver) {
+        long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
+        if (number > NUMBERS || (number != 0 && (number == salt || (bound(object, claim) & NUMBERS) == 0))) {
             return false;
         }
         if (number > highest) {
             highest = number;
         }
-        long kept = unnumbered() | (number == 0 ? 0 : number ^ salt);
-        if ((object.reknit$mark() | WATCHED | ASKED) == kept) {
-            object.reknit$mark(kept);
+        if (object.reknit$mark() == (WATCHED | ASKED | bound(object, claim))) {
             return true;
         }
         synchronized (lock(object)) {
             long mark = object.reknit$mark();
-            long other = keeper(mark);
-            if (other != 0 && other != id && (other != gone || LAST.get() > KEEPERS) && (mark & NUMBERS) != 0) {
-                if (find(other) != null) {
-                    return false;
+            long former = bound(object, mark);
+            boolean isShared = (mark & SHARED) != 0;
+            Keeper owner = otherOwner(former);
+            if (owner != null && !(takesOver && owner.allowsTakeover())) {
+                boolean isSharer = isShared && Sharers.claim(object, id) == claim;
+                if (isSharer) {
+                    object.reknit$mark(mark | WATCHED | ASKED);
                 }
-                gone = other;
+                return isSharer;
             }
-            object.reknit$mark(kept);
+            if (owner != null && !owner.isClosed()) {
+                Sharers.add(object, owner.id, former);
+                isShared = true;
+            }
+            isShared = isShared && Sharers.remove(object, id);
+            object.reknit$mark(WATCHED | ASKED | (isShared ? SHARED : 0) | bound(object, claim));
             return true;
         }
+    }
+
+    /** Returns the keeper of a claim, if that is another one, is in use, and has numbered the object. */
+    private @Nullable Keeper otherOwner(long claim) {
+        long other = keeper(claim);
+        if (other == id || (claim & NUMBERS) == 0 || (other == gone && LAST.get() <= KEEPERS)) {
+            return null;
+        }
+        Keeper owner = find(other);
+        if (owner == null && other <= LAST.get()) {
+            gone = other;
+        }
+        return owner == null || owner.numberIn(claim) == 0 ? null : owner;
     }
 
     /** The mark of an object that is watched, and has no number yet. */
@@ -146,26 +188,108 @@ public abstract class Keeper {
     }
 
     /**
-     * Notes that this state has an object, too, which may bear the mark of another keeper.
+     * Becomes a sharer without a number, if another keeper owns an object.
      *
-     * @return whether it does
+     * @return whether one does
      */
     public final boolean share(Marked object) {
-        long other = keeper(object.reknit$mark());
-        if (other == id || find(other) == null) {
-            return false;
+        synchronized (lock(object)) {
+            long other = owner(object);
+            if (other == id || find(other) == null) {
+                return false;
+            }
+            Sharers.add(object, id, id << NUMBER_BITS);
+            object.reknit$mark(object.reknit$mark() | SHARED);
+            return true;
         }
-        Sharers.CACHE.get(object, any -> ConcurrentHashMap.newKeySet()).add(id);
-        anyShared = true;
-        return true;
     }
 
-    /** Who has {@linkplain #share noted} that they have an object that bears the mark of another one, and are still in use. They may have given it away since. */
+    /** Makes this keeper and the sharers of an object the sharers of something in it that bears no mark. */
+    public final void shareUnmarked(Object part, Marked holder) {
+        List<Keeper> all = new ArrayList<>(sharing(holder));
+        all.add(this);
+        synchronized (lock(part)) {
+            for (Keeper each : all) {
+                Sharers.add(part, each.id, each.id << NUMBER_BITS);
+                each.sharesUnmarked = true;
+            }
+        }
+    }
+
+    /** Gives up an object that the state does not have any more. If this keeper owns it, a sharer succeeds it. */
+    public final void release(Object part) {
+        synchronized (lock(part)) {
+            boolean isShared = Sharers.remove(part, id);
+            if (part instanceof Marked object) {
+                long mark = object.reknit$mark();
+                List<Keeper> heirs = keeps(object) ? Sharers.of(object) : List.of();
+                if (!heirs.isEmpty()) {
+                    long heir = heirs.get(0).id;
+                    mark = (mark & FLAGS) | bound(object, Sharers.claim(object, heir));
+                    isShared = Sharers.remove(object, heir);
+                }
+                object.reknit$mark(isShared ? mark : mark & ~SHARED);
+            }
+        }
+    }
+
+    /** Returns whether an object may have sharers. */
+    public static boolean isShared(Marked object) {
+        return (object.reknit$mark() & SHARED) != 0;
+    }
+
+    /** Returns the open keepers that may have an object besides its owner. They may have given it away. */
     public static List<Keeper> sharing(Object object) {
-        Set<Long> ids = anyShared ? Sharers.CACHE.getIfPresent(object) : null;
-        return ids == null
-                ? List.of()
-                : ids.stream().map(Keeper::find).filter(Objects::nonNull).toList();
+        if (!(object instanceof Marked marked && isShared(marked))) {
+            return List.of();
+        }
+        synchronized (lock(marked)) {
+            List<Keeper> open = Sharers.of(marked);
+            if (open.isEmpty()) {
+                marked.reknit$mark(marked.reknit$mark() & ~SHARED);
+            }
+            return open;
+        }
+    }
+
+    /** Notifies the other keepers that may have an object, after a call on this one's state has changed it. */
+    public final void notifyOthers(Object part) {
+        if (part instanceof Marked marked ? isShared(marked) : sharesUnmarked) {
+            for (Keeper each : all(part)) {
+                if (each != this) {
+                    each.sharedWritten(part);
+                }
+            }
+        }
+    }
+
+    /** Returns the sharers of an object, and then its owner. */
+    private static List<Keeper> all(Object part) {
+        synchronized (lock(part)) {
+            List<Keeper> all = new ArrayList<>(part instanceof Marked ? sharing(part) : Sharers.of(part));
+            Keeper owner = of(part);
+            if (owner != null) {
+                all.add(owner);
+            }
+            return all;
+        }
+    }
+
+    /** Restores the mark of a numbered object, if reflection has replaced it with the mark of another object. */
+    static void restore(Marked object, long mark) {
+        if (object.reknit$mark() != mark) {
+            synchronized (lock(object)) {
+                if (isNumbered(object, mark) && !isNumbered(object, object.reknit$mark())) {
+                    object.reknit$mark(mark);
+                }
+            }
+        }
+    }
+
+    private static boolean isNumbered(Marked object, long mark) {
+        long claim = bound(object, mark);
+        Keeper keeper = find(keeper(claim));
+        return keeper != null && keeper.numberIn(claim) != 0;
     }
 
     /** Is not in use any more: other keepers may have its objects. */
@@ -182,16 +306,18 @@ public abstract class Keeper {
         synchronized (lock(object)) {
             mark = object.reknit$mark();
             if (mark < 0) {
-                keeper = find(keeper(mark));
+                keeper = of(object);
                 if (keeper != null && UndoLog.isTakingBack(keeper)) {
                     return;
                 }
                 object.reknit$mark(mark & ~WATCHED);
             }
         }
-        if (keeper != null) {
+        if (mark < 0 && (mark & SHARED) != 0) {
+            all(object).forEach(each -> each.sharedWritten(object));
+        } else if (keeper != null) {
             keeper.told(object);
-        } else if (mark < 0 && (mark & NUMBERS) != 0) {
+        } else if (mark < 0 && (mark & NUMBERS) != 0 && owner(object) <= LAST.get()) {
             Orphans.tell(object);
         }
     }
@@ -213,7 +339,7 @@ public abstract class Keeper {
      * checkpoint may be taken in the moment when it is told, and would not have what comes later.
      */
     public static void written(Marked collection, @Nullable Object key) {
-        Keeper keeper = find(keeper(collection.reknit$mark()));
+        Keeper keeper = isShared(collection) ? null : of(collection);
         if (keeper == null || (!UndoLog.isTakingBack(keeper) && !keeper.told(collection, key))) {
             written(collection);
         }
@@ -238,8 +364,10 @@ public abstract class Keeper {
      */
     public static void met(Marked holder, @Nullable Object part) {
         long mark = holder.reknit$mark();
-        if ((mark & ASKED) != 0) {
-            Keeper keeper = find(keeper(mark));
+        if ((mark & ASKED) != 0 && (mark & SHARED) != 0) {
+            all(holder).forEach(each -> each.handedOut(holder, part));
+        } else if ((mark & ASKED) != 0) {
+            Keeper keeper = of(holder);
             if (keeper == null || !keeper.handedOut(holder, part)) {
                 synchronized (lock(holder)) {
                     holder.reknit$mark(holder.reknit$mark() & ~ASKED);
@@ -271,7 +399,7 @@ public abstract class Keeper {
 
     private static boolean mayBeOfAnother(Marked holder) {
         long mark = holder.reknit$mark();
-        return (mark & ASKED) != 0 && keeper(mark) != keeper(UndoLog.newborn());
+        return (mark & ASKED) != 0 && keeper(bound(holder, mark)) != keeper(UndoLog.newborn());
     }
 
     private static void metIfOfAnother(Marked holder, @Nullable Object part) {
@@ -357,7 +485,7 @@ public abstract class Keeper {
      * who is still in use.
      */
     public static @Nullable Keeper of(Object object) {
-        return object instanceof Marked marked ? find(keeper(marked.reknit$mark())) : null;
+        return object instanceof Marked marked ? find(owner(marked)) : null;
     }
 
     private static boolean isWatched(Object object) {
@@ -368,7 +496,10 @@ public abstract class Keeper {
         if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
             return false;
         }
-        Keeper keeper = find(keeper(marked.reknit$mark()));
+        if (isShared(marked)) {
+            return all(marked).stream().anyMatch(each -> !log.isIn(each));
+        }
+        Keeper keeper = of(marked);
         return keeper != null && !log.isIn(keeper);
     }
 
@@ -410,18 +541,54 @@ public abstract class Keeper {
         return false;
     }
 
+    /**
+     * An object was written that several keepers may have. Called as {@link #told(Marked)} is, but possibly for each
+     * write, and also for those in calls on another state.
+     */
+    protected void sharedWritten(Object part) {
+        if (part instanceof Marked marked) {
+            told(marked);
+        }
+    }
+
+    /** Returns whether it exchanges objects with other keepers. Called by any thread; must not wait. */
+    protected boolean allowsTakeover() {
+        return false;
+    }
+
+    /** Returns whether its state will never be saved again. Called by any thread; must not wait. */
+    protected boolean isClosed() {
+        return false;
+    }
+
     /** As {@link #reordered}, in a call on the object that this keeper is for. */
     protected void toldOfOrder(Marked table) {}
 
     /** A call on another object has failed, and taken back what it had written to those of this keeper. Called when its thread has no scope open any more; must not throw. */
     protected void takenBack() {}
 
-    private static Object lock(Marked object) {
+    private static Object lock(Object object) {
         return LOCKS[object.getClass().hashCode() & (LOCKS.length - 1)];
     }
 
-    private static long keeper(long mark) {
-        return (mark & ~(WATCHED | ASKED)) >>> NUMBER_BITS;
+    /** Converts between a mark and the claim in it, in both directions, and drops the flags. */
+    private static long bound(Marked object, long mark) {
+        long bits = mark & ~FLAGS;
+        return (bits & NUMBERS) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);
+    }
+
+    private static long owner(Marked object) {
+        return keeper(bound(object, object.reknit$mark()));
+    }
+
+    private static long keeper(long claim) {
+        return (claim & ~FLAGS) >>> NUMBER_BITS;
+    }
+
+    /** Returns null if the keeper is closed or not in use. */
+    static @Nullable Keeper open(long id) {
+        Keeper keeper = find(id);
+        return keeper == null || keeper.isClosed() ? null : keeper;
     }
 
     private static @Nullable Keeper find(long id) {

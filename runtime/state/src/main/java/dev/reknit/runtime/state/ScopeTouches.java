@@ -78,6 +78,7 @@ final class ScopeTouches {
     /** Reports the changes since the last journaled call, before the next one. */
     void reportRecent() {
         for (Touch each : recent) {
+            each.restoreIdentity();
             if (each.recent != null && Touch.differs(each.recent)) {
                 TouchUndo.append(each, log);
             }
@@ -117,6 +118,7 @@ final class ScopeTouches {
     /** Reports all changes. */
     void report() {
         for (Touch each : all) {
+            each.restoreIdentity();
             if (each.reported || Touch.differs(each.before)) {
                 TouchUndo.append(each, log);
             }

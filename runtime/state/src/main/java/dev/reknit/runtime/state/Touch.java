@@ -32,7 +32,12 @@ final class Touch {
     @Nullable
     List<Saved<?, ?>> recent;
 
+    private final long mark;
+    private final @Nullable InstanceLock lock;
+
     Touch(Object object, PartLayout layout, boolean certain, int position) {
+        this.mark = object instanceof Marked marked ? marked.reknit$mark() : 0;
+        this.lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
         this.object = object;
         this.certain = certain;
         this.position = position;
@@ -90,6 +95,16 @@ final class Touch {
             return text.length() / PRIMITIVES;
         }
         return object instanceof Collection<?> all ? all.size() : object instanceof Map<?, ?> map ? map.size() : 1;
+    }
+
+    /** Restores Reknit's own fields, which a copier overwrites if it copies all fields of another object to this one. */
+    void restoreIdentity() {
+        if (object instanceof Marked marked) {
+            Keeper.restore(marked, mark);
+        }
+        if (lock != null && object instanceof Tracked tracked && tracked.reknit$lock() != lock) {
+            tracked.reknit$lock(lock);
+        }
     }
 
     /** The present contents. */

@@ -138,6 +138,7 @@ public final class CallChanges implements ChangedObjects {
         if (isComparedByCalls(array) || !table.outdate(array)) {
             changed(array);
         } else {
+            table.keeper().notifyOthers(array);
             state.changed().changedElement(array, index);
             any = true;
             changedGiven(array);
@@ -201,14 +202,23 @@ public final class CallChanges implements ChangedObjects {
         }
     }
 
-    /** Of what another durable object has, that is told: its own calls do not know of it. */
+    /** Notifies the other durable objects that may have a part, since their own calls do not know of its change. */
     private boolean isOurs(Object object) {
-        if (object instanceof Marked marked
-                && marked.reknit$mark() < 0
-                && !table.keeper().keeps(marked)) {
-            Keeper.written(marked);
+        table.keeper().notifyOthers(object);
+        if (!(object instanceof Marked marked) || table.keeper().keeps(marked)) {
+            return true;
+        }
+        if (Keeper.isShared(marked)) {
+            if (table.isKnown(marked)) {
+                state.shared().add(marked); // It has come back, or the call has changed it in its new owner.
+                any = true;
+            }
             return false;
         }
-        return true;
+        boolean isWatched = marked.reknit$mark() < 0;
+        if (isWatched) {
+            Keeper.written(marked);
+        }
+        return !isWatched || table.isKnown(marked);
     }
 }

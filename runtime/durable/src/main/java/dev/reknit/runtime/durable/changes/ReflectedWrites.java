@@ -7,6 +7,7 @@ import dev.reknit.runtime.encoding.Audit;
 import dev.reknit.runtime.event.CheckpointEvent;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -141,7 +142,7 @@ public final class ReflectedWrites {
 
     private void convict(Object object) {
         DurableObject durable = state.durable();
-        if (state.table().isSaved(object)) {
+        if (state.table().isSaved(object) && !(object instanceof TrackedCollection)) {
             durable.store()
                     .reflected()
                     .putIfAbsent(durable.type().type(), object.getClass().getSimpleName());

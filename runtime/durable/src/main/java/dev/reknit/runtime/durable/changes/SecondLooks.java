@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable.changes;
 
 import dev.reknit.runtime.encoding.SecondLook;
+import dev.reknit.runtime.state.CopyRules;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -58,10 +59,23 @@ final class SecondLooks {
         SecondLook at = ofLog;
         if (at != null) {
             ofLog = null;
-            boolean reports = state.allowsFallbacks(); // It also finds a missed change of an object just written.
-            at.lookAtKeys(reports ? foundKey : (collection, key) -> {});
-            at.goOn(Long.MAX_VALUE, isChanged, reports ? found : any -> {});
+            if (state.allowsFallbacks()) {
+                at.lookAtKeys(foundKey);
+                at.goOn(Long.MAX_VALUE, isChanged, found);
+            } else {
+                lookAtUntracked(at, found);
+            }
         }
+    }
+
+    /** For a tracked object, a second look is also a fallback: it finds a change that a barrier has missed. */
+    private void lookAtUntracked(SecondLook at, Consumer<Object> found) {
+        at.lookAtKeys((collection, key) -> {});
+        at.goOn(Long.MAX_VALUE, isChanged, each -> {
+            if (CopyRules.isCopied(each)) {
+                found.accept(each);
+            }
+        });
     }
 
     /** What was changed since the file was taken may be in the log, too. */

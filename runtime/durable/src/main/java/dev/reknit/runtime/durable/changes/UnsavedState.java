@@ -11,6 +11,7 @@ import dev.reknit.runtime.durable.replica.ReplicaDrift;
 import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.SecondLook;
+import dev.reknit.runtime.state.CopyRules;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.UndoLog;
@@ -63,6 +64,7 @@ public final class UnsavedState implements ObjectTable.Listener {
     private final ObjectTable table = new ObjectTable(this);
 
     private final OutsideWrites told = new OutsideWrites();
+    private final SharedParts shared = new SharedParts(this);
     private final UnmarkedParts unmarked = new UnmarkedParts(this, table);
     private final CallChanges calls = new CallChanges(this, table, unmarked);
     private final ReflectedWrites reflected = new ReflectedWrites(this);
@@ -167,14 +169,14 @@ public final class UnsavedState implements ObjectTable.Listener {
         if (!told.add(object)) {
             unknown = true;
         }
-        tell(object);
+        tell();
     }
 
     @Override
     public boolean written(Object collection, @Nullable Object key) {
         boolean noted = told.add(collection, key);
         if (noted) {
-            tell(collection);
+            tell();
         }
         return noted;
     }
@@ -185,6 +187,28 @@ public final class UnsavedState implements ObjectTable.Listener {
             changed.changed(hashTable);
             reordered = true;
         }
+    }
+
+    @Override
+    public void sharedWritten(Object part) {
+        if (!isClosed()) {
+            shared.add(part);
+            tell();
+        }
+    }
+
+    @Override
+    public boolean allowsTakeover() {
+        return true;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return durable.state() == DurableObject.State.CLOSED;
+    }
+
+    public SharedParts shared() {
+        return shared;
     }
 
     @Override
@@ -232,13 +256,9 @@ public final class UnsavedState implements ObjectTable.Listener {
         return underWay;
     }
 
-    /** A part that has moved to another object is no concern of one that has ended. */
-    private void tell(Object part) {
+    private void tell() {
         drift.strayed();
-        if (durable.state() != DurableObject.State.CLOSED
-                || Keeper.sharing(part).isEmpty()) {
-            durable.changedOutside();
-        }
+        durable.changedOutside();
     }
 
     /** Something was taken back that a call had changed within calls on other objects. Called by any thread. */
@@ -299,6 +319,14 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** What a comparison has found, or somebody has told: it was changed outside of calls. */
     public void found(Object object) {
+        if (!(object instanceof Marked) && !changed.has(object)) {
+            table.keeper().notifyOthers(object);
+        }
+        foundShared(object);
+    }
+
+    /** The same for a change that all others know of. */
+    void foundShared(Object object) {
         SpliceRecorder.distrust(object);
         drift.found();
         changed.changed(object);
@@ -354,6 +382,7 @@ public final class UnsavedState implements ObjectTable.Listener {
             dirty = true;
         }
         told.drain(found, foundKey);
+        shared.resolve();
         looks.lookAtLog(found);
     }
 
@@ -498,6 +527,9 @@ public final class UnsavedState implements ObjectTable.Listener {
         if (whole) {
             baseline.detach();
         }
+        if (shared.hasForgotten()) {
+            changedAnything(); // The rollback may make forgotten parts reachable again.
+        }
         reusable = null;
         encoding.discard();
     }
@@ -580,7 +612,7 @@ public final class UnsavedState implements ObjectTable.Listener {
     /** The replicas have the same state. What was told and is in no checkpoint is not watched, and may differ again at any time. */
     public void inLine() {
         drift.inLine();
-        if (!told.isEmpty()) {
+        if (hasOutsideWrites()) {
             drift.strayed();
         }
     }
@@ -604,7 +636,9 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** Whether an object came into the state by what was taken last, of which it is not known yet whether it is kept. */
     public boolean isNew(Object part) {
-        long number = part instanceof Marked marked ? table.keeper().number(marked) : 0;
+        long number = part instanceof Marked marked && !CopyRules.isCopied(part)
+                ? table.keeper().number(marked)
+                : 0;
         return number > numberedBefore;
     }
 
@@ -615,7 +649,7 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** Whether calls may have put something into the state that no checkpoint has. */
     public boolean mayHaveNew() {
-        return !changed.isEmpty() || !underWay.isEmpty() || !told.isEmpty();
+        return !changed.isEmpty() || !underWay.isEmpty() || hasOutsideWrites();
     }
 
     /** An atomic unit has copied an object, to be compared with what it holds now. */
@@ -638,12 +672,16 @@ public final class UnsavedState implements ObjectTable.Listener {
 
     /** Whether something is known to have been changed that neither the log nor a checkpoint has. May be asked by any thread. */
     public boolean isOnlyHere() {
-        return outside || outsideUnderWay || !told.isEmpty();
+        return outside || outsideUnderWay || hasOutsideWrites();
+    }
+
+    private boolean hasOutsideWrites() {
+        return !told.isEmpty() || !shared.isEmpty();
     }
 
     /** Whether something may have been changed that no call tells of. May be asked by any thread. */
     public boolean mayHaveChanged() {
-        return dirty || unknown || looks.isAnyOfFile() || !told.isEmpty() || table.compares();
+        return dirty || unknown || looks.isAnyOfFile() || hasOutsideWrites() || table.compares();
     }
 
     /**
@@ -699,7 +737,7 @@ public final class UnsavedState implements ObjectTable.Listener {
             underWay.add(written);
         }
         looks.ofFile(at);
-        SharedParts.tell(durable);
+        shared.saved();
     }
 
     /**

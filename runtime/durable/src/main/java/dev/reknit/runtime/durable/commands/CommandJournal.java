@@ -2,7 +2,6 @@ package dev.reknit.runtime.durable.commands;
 
 import dev.reknit.runtime.durable.changes.Baseline;
 import dev.reknit.runtime.durable.changes.ChangedParts;
-import dev.reknit.runtime.durable.changes.SharedParts;
 import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.checkpoint.EncodedCheckpoint;
 import dev.reknit.runtime.durable.checkpoint.LoggedCheckpoints;
@@ -170,7 +169,7 @@ public final class CommandJournal implements CallJournal {
             LoggedCheckpointUndo.note(log, new LoggedCheckpointUndo.Enclosed(durable, position, base, parts));
         }
         state.keep(taken, position);
-        SharedParts.tell(durable);
+        state.shared().saved();
         return position;
     }
 }

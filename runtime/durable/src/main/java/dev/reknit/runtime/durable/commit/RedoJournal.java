@@ -1,7 +1,6 @@
 package dev.reknit.runtime.durable.commit;
 
 import dev.reknit.StateCaptureException;
-import dev.reknit.runtime.durable.changes.SharedParts;
 import dev.reknit.runtime.durable.checkpoint.StoredCheckpoint;
 import dev.reknit.runtime.durable.lifecycle.CallJournal;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -161,7 +160,7 @@ public final class RedoJournal implements EffectLogging, CallJournal {
             throw failure;
         }
         commit.keep();
-        SharedParts.tell(durable);
+        durable.unsaved().shared().saved();
         return true;
     }
 

@@ -6,7 +6,6 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.atomic.OuterTransaction;
 import dev.reknit.runtime.atomic.Participant;
-import dev.reknit.runtime.durable.changes.UnsavedState;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.journal.CommitRecord;
@@ -15,8 +14,6 @@ import dev.reknit.runtime.journal.RecordType;
 import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.journal.UnitRecord.Kind;
 import dev.reknit.runtime.lock.Lease;
-import dev.reknit.runtime.state.Keeper;
-import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import java.util.ArrayList;
@@ -139,13 +136,11 @@ final class StoreParticipant implements LogParticipant {
 
     /** What the unit has put into two objects. Whether another one has given away what comes into this one is looked at when that is changed. */
     private static void checkShared(AtomicUnit unit, DurableObject durable) {
-        for (Marked each : durable.unsaved().table().takeForeign()) {
-            Keeper keeper = Keeper.of(each);
-            UnsavedState other = keeper == null ? null : UnsavedState.of(keeper);
-            if (other != null && other.durable().lock().isHeldByCurrentThread() && other.isNew(each)) {
-                throw UnitChanges.shared(unit, each, other.durable(), durable);
+        durable.unsaved().shared().forEachTaken((part, other) -> {
+            if (other.durable().lock().isHeldByCurrentThread() && other.isNew(part)) {
+                throw UnitChanges.shared(unit, part, other.durable(), durable);
             }
-        }
+        });
     }
 
     private void append(UnitRecord record) {

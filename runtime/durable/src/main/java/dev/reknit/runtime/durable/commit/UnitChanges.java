@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,12 +184,12 @@ public final class UnitChanges implements ChangedObjects {
             List<Keeper> others = Keeper.sharing(object);
             if (owner == null || !others.isEmpty()) {
                 owner = onlyOwner(object, keeper, others);
-                Keeper.written((Marked) object); // Whose mark it bears has to know, in case it comes back.
             }
             if (owner != null) {
                 tell(owner, to);
                 return;
             }
+            Keeper.written((Marked) object); // Whose mark it bears has to know, in case it comes back.
         }
         for (DurableObject each : locked) {
             if (object instanceof Undo || mayHave.test(each.unsaved())) {
@@ -200,29 +199,28 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /**
-     * The durable object that has a part, of all that had it once. That takes as long as they are large, and is only needed for parts that were given from one to another, or
-     * were created by a call on another one.
-     *
-     * @return null if none has it
+     * Returns the durable object that has a part, of all that had it once; null if none has it. That takes as long as they
+     * are large, and is only needed for parts that were moved, or were created by a call on another object.
      */
     private @Nullable DurableObject onlyOwner(Object part, Keeper keeper, List<Keeper> others) {
+        List<Keeper> candidates = new ArrayList<>(others);
+        candidates.add(keeper);
+        UnsavedState owner = UnsavedState.of(keeper);
+        boolean isClosed = owner != null && owner.isClosed(); // The unit may be salvaging the part.
         DurableObject only = null;
-        for (Keeper each : Stream.concat(Stream.of(keeper), others.stream()).toList()) {
-            UnsavedState state = UnsavedState.of(each);
-            Object self = state == null ? null : state.durable().object();
-            if (state == null || self == null || state.durable() == only) {
-                continue;
-            }
-            unit.lock(self, unit.site());
-            if (state.has(part)) {
+        for (DurableObject each : locked) {
+            if ((candidates.remove(each.keeper()) || isClosed) && each.unsaved().has(part)) {
                 if (only != null) {
-                    throw shared(unit, part, only, state.durable());
+                    throw shared(unit, part, only, each);
                 }
-                only = state.durable();
+                only = each;
             }
         }
-        if (only != null && !byKeeper.containsKey(only.keeper())) {
-            throw notLocked(unit, part, only);
+        for (Keeper each : candidates) {
+            UnsavedState state = UnsavedState.of(each);
+            if (state != null && UnlockedParts.isIn(state, part, unit, only != null)) {
+                throw only == null ? notLocked(unit, part, state.durable()) : shared(unit, part, state.durable(), only);
+            }
         }
         return only;
     }

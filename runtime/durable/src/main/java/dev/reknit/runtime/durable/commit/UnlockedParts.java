@@ -41,7 +41,7 @@ final class UnlockedParts {
         UnlockedParts found = new UnlockedParts(log);
         TakenParts.drain((taken, from) -> {
             if (!locked.contains(from.durable())) {
-                found.changedWithin(taken).forEach(each -> refuseIfPart(unit, each, from));
+                found.changedWithin(taken).forEach(each -> refuseIfPart(unit, each, from, locked));
             }
         });
     }
@@ -62,14 +62,31 @@ final class UnlockedParts {
     }
 
     /** It may have been removed from the state since. */
-    private static void refuseIfPart(AtomicUnit unit, Object part, UnsavedState from) {
-        Object self = from.durable().object();
+    private static void refuseIfPart(AtomicUnit unit, Object part, UnsavedState from, List<DurableObject> locked) {
+        boolean hasOwner = locked.stream()
+                .map(DurableObject::unsaved)
+                .anyMatch(each -> (each.mayHave(part) || from.isClosed()) && each.has(part));
+        if (isIn(from, part, unit, hasOwner)) {
+            throw UnitChanges.notLocked(unit, part, from.durable());
+        }
+    }
+
+    /**
+     * Returns whether a changed part is in the state of an object that a unit has not locked.
+     *
+     * @param hasOwner whether a locked object has the part, and so commits the change. The other one has then most
+     *     likely given it away, and waiting for its lock could deadlock a correct program. If it is busy, it counts as
+     *     not having the part; should it have it, it saves the change by itself, as after a journaled call
+     */
+    static boolean isIn(UnsavedState state, Object part, AtomicUnit unit, boolean hasOwner) {
+        if (hasOwner) {
+            return !state.isClosed() && state.durable().betweenCalls(() -> state.has(part));
+        }
+        Object self = state.durable().object();
         if (self != null) {
             unit.lock(self, unit.site());
-            if (from.has(part)) {
-                throw UnitChanges.notLocked(unit, part, from.durable());
-            }
         }
+        return state.has(part);
     }
 
     private Set<Object> changed() {

@@ -143,7 +143,8 @@ final class References implements StateOwners {
         try {
             GraphDecoding decoding = new GraphDecoding(durable.types());
             GraphEncoding encoding = new GraphEncoding(
-                    new ObjectTable(), (type, bytes, length) -> decoding.record(type, Arrays.copyOf(bytes, length)));
+                    ObjectTable.lookingOn(),
+                    (type, bytes, length) -> decoding.record(type, Arrays.copyOf(bytes, length)));
             long number = encoding.root(self);
             encoding.finish();
             decoding.fill(self, number);

@@ -1,0 +1,67 @@
+package dev.reknit.runtime.state;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The {@linkplain Keeper keepers} that may have an object besides its owner, each with its claim: the mark that it
+ * would give the object. Objects are held weakly and by identity. The caller holds the keepers' lock for the object.
+ *
+ * <p>This class is separate so that Caffeine is loaded only when an object is first moved or shared.
+ */
+final class Sharers {
+
+    private static final Cache<Object, Map<Long, Long>> CLAIMS =
+            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+
+    private Sharers() {}
+
+    static void add(Object object, long keeper, long claim) {
+        Map<Long, Long> claims = Objects.requireNonNull(CLAIMS.get(object, any -> new HashMap<>(2)));
+        if (claims.put(keeper, claim) == null && Integer.bitCount(claims.size()) == 1) {
+            claims.keySet().removeIf(each -> Keeper.open(each) == null); // An object may outlive many keepers.
+        }
+    }
+
+    /** Returns 0 if the keeper has none. */
+    static long claim(Object object, long keeper) {
+        Map<Long, Long> claims = CLAIMS.getIfPresent(object);
+        return claims == null ? 0 : claims.getOrDefault(keeper, 0L);
+    }
+
+    /** Removes a claim, and returns whether others remain. */
+    static boolean remove(Object object, long keeper) {
+        Map<Long, Long> claims = CLAIMS.getIfPresent(object);
+        if (claims == null) {
+            return false;
+        }
+        claims.remove(keeper);
+        if (claims.isEmpty()) {
+            CLAIMS.invalidate(object);
+        }
+        return !claims.isEmpty();
+    }
+
+    /** Returns the keepers that are open, and removes the claims of the others. */
+    static List<Keeper> of(Object object) {
+        Map<Long, Long> claims = CLAIMS.getIfPresent(object);
+        if (claims == null) {
+            return List.of();
+        }
+        List<Keeper> open = new ArrayList<>(claims.size());
+        for (long id : List.copyOf(claims.keySet())) {
+            Keeper keeper = Keeper.open(id);
+            if (keeper != null) {
+                open.add(keeper);
+            } else {
+                boolean unused = remove(object, id);
+            }
+        }
+        return open;
+    }
+}

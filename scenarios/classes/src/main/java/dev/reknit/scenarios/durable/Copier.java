@@ -1,0 +1,25 @@
+package dev.reknit.scenarios.durable;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.function.BiConsumer;
+
+/** Copies every instance field, as cloning libraries do, and so also those that the weaver has added. */
+final class Copier {
+    static final BiConsumer<Object, Object> ALL_FIELDS = Copier::copy;
+
+    private Copier() {}
+
+    private static void copy(Object from, Object to) {
+        try {
+            for (Field each : from.getClass().getDeclaredFields()) {
+                if (!Modifier.isStatic(each.getModifiers())) {
+                    each.setAccessible(true);
+                    each.set(to, each.get(from));
+                }
+            }
+        } catch (IllegalAccessException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+}

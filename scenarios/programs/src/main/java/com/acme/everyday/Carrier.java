@@ -1,0 +1,96 @@
+package com.acme.everyday;
+
+import dev.reknit.Atomic;
+import dev.reknit.programs.Shipping;
+import dev.reknit.runtime.durable.Checkpoints;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Moves parcels between depots, by transactions and by separate calls. */
+public final class Carrier implements Shipping {
+    private final Map<String, Depot> inMemory = new HashMap<>();
+    private boolean usesStore;
+
+    /** For whoever loads it. */
+    public Carrier() {}
+
+    @Override
+    public void useStore() {
+        usesStore = true;
+    }
+
+    private Depot depot(String name) {
+        return usesStore ? Checkpoints.get(Depot.class, name) : inMemory.computeIfAbsent(name, Depot::new);
+    }
+
+    @Override
+    public void call(Call call, String depot, String other, int parcel, int value, boolean fails) {
+        Depot from = depot(depot);
+        switch (call) {
+            case SCAN_ATOMICALLY -> scan(from, parcel, fails);
+            case MOVE, MOVE_AND_SCAN -> move(from, depot(other), parcel, call == Call.MOVE_AND_SCAN, fails);
+            case HAND_OVER -> depot(other).in(parcel, from.out(parcel));
+            case RETURN -> {
+                Depot to = depot(other);
+                to.in(parcel, from.out(parcel));
+                to.change(value % 2 == 0 ? Call.STAMP : Call.SCAN, parcel, value, false);
+                from.in(parcel, to.out(parcel));
+            }
+            case CLOSE -> {
+                depot(other).inAll(from.contents());
+                remove(depot);
+            }
+            case SALVAGE -> {
+                remove(depot);
+                depot(other).inAll(from.contents());
+            }
+            case RELEASE, CHECKPOINT -> save(from, call == Call.RELEASE);
+            default -> from.change(call, parcel, value, fails);
+        }
+    }
+
+    private void remove(String depot) {
+        inMemory.remove(depot);
+        if (usesStore) {
+            Checkpoints.remove(Depot.class, depot);
+        }
+    }
+
+    private void save(Depot depot, boolean releases) {
+        if (usesStore && releases) {
+            Checkpoints.release(depot);
+        } else if (usesStore) {
+            Checkpoints.checkpoint(depot);
+        }
+    }
+
+    @Atomic(lockTimeout = 600)
+    private static void move(Depot from, Depot to, int parcel, boolean scans, boolean fails) {
+        if (scans) {
+            from.change(Call.SCAN, parcel, 0, false);
+        }
+        to.in(parcel, from.out(parcel));
+        to.change(scans ? Call.SCAN : Call.RESCAN, parcel, 0, fails);
+    }
+
+    @Atomic(lockTimeout = 600)
+    private static void scan(Depot depot, int parcel, boolean fails) {
+        depot.change(Call.SCAN, parcel, 0, false);
+        depot.change(Call.MEASURE, parcel, 1, fails);
+    }
+
+    @Override
+    public void fill(String depot, int first, int count) {
+        depot(depot).fill(first, count);
+    }
+
+    @Override
+    public String describe(String depot) {
+        return depot(depot).describe();
+    }
+
+    @Override
+    public int label(String depot, int parcel) {
+        return depot(depot).printed(parcel);
+    }
+}

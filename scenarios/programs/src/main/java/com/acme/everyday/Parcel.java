@@ -1,0 +1,73 @@
+package com.acme.everyday;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Date;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Has tracked and untracked parts. */
+@SuppressWarnings("JavaUtilDate")
+final class Parcel {
+    private int weight;
+    private List<String> scans = new ArrayList<>();
+    private Set<Integer> tags = new TreeSet<>();
+    private int[] sizes = new int[3];
+    private Date stamp = new Date(0);
+    private @Nullable Label1 label1;
+
+    void scan(String place) {
+        scans.add(place + " sorting centre");
+    }
+
+    /** Changes the list twice, without effect. */
+    void rescan() {
+        scans.add("again");
+        scans.remove(scans.size() - 1);
+    }
+
+    void weigh(int more) {
+        weight += more;
+    }
+
+    void measure(int more) {
+        sizes[more % sizes.length] += more;
+    }
+
+    void stamp(long time) {
+        stamp.setTime(time);
+    }
+
+    void tag(int tag) {
+        if (!tags.remove(tag % 5)) {
+            tags.add(tag % 5);
+        }
+    }
+
+    void print(int value) {
+        if (label1 == null) {
+            label1 = new Label1();
+        }
+        label1.print(value);
+    }
+
+    int printed() {
+        return label1 == null ? 0 : label1.number();
+    }
+
+    /** Gives a shallow copy parts of its own. */
+    void detach() {
+        scans = new ArrayList<>(scans);
+        tags = new TreeSet<>(tags);
+        sizes = sizes.clone();
+        stamp = new Date(stamp.getTime());
+        label1 = null;
+    }
+
+    @Override
+    public String toString() {
+        return weight + " " + scans + " " + tags + " " + Arrays.toString(sizes) + " " + stamp.getTime();
+    }
+}

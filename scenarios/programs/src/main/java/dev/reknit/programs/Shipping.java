@@ -1,0 +1,51 @@
+package dev.reknit.programs;
+
+/** A program that moves parcels between depots. Like a {@link Program}, it is loaded twice: woven, and plain. */
+public interface Shipping {
+
+    /** The calls. Those up to {@link #RETURN} concern only their parcel, so calls on different parcels commute. */
+    enum Call {
+        CREATE,
+        DROP,
+        SCAN,
+        RESCAN,
+        WEIGH,
+        MEASURE,
+        STAMP,
+        TAG,
+        LABEL,
+        SCAN_ATOMICALLY,
+        OVERWRITE,
+        DUPLICATE,
+        MOVE,
+        MOVE_AND_SCAN,
+        HAND_OVER,
+        RETURN,
+        /** Lets the other depot take all parcels, and removes this one. */
+        CLOSE,
+        /** The same, but the parcels are taken from the removed object. */
+        SALVAGE,
+        RELEASE,
+        CHECKPOINT
+    }
+
+    /** Keeps the depots in the default store instead of in memory. */
+    void useStore();
+
+    /**
+     * Makes a call.
+     *
+     * @param value an argument, or the id of a new parcel
+     * @param fails whether the call throws after its changes; it has no effect then
+     */
+    void call(Call call, String depot, String other, int parcel, int value, boolean fails);
+
+    /** Adds parcels with negative ids, from {@code -first} downward. */
+    void fill(String depot, int first, int count);
+
+    /** Returns the state of a depot, without the labels. */
+    String describe(String depot);
+
+    /** Returns the label that this release has given a parcel; 0 for none. */
+    int label(String depot, int parcel);
+}

@@ -1,0 +1,223 @@
+package dev.reknit.programs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.programs.Shipping.Call;
+import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.StoreCode;
+import dev.reknit.runtime.event.StoreEvent;
+import dev.reknit.runtime.state.Verification;
+import dev.reknit.runtime.store.FolderStore;
+import dev.reknit.runtime.store.Stores;
+import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.testkit.RecordedEvents;
+import dev.reknit.testkit.crash.SimulatedDisk;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+/**
+ * One random program that moves, copies and changes parcels, with verification on and fallback comparisons off. Each
+ * run uses one of three releases, and must find what a plain twin has that was never restarted.
+ */
+final class ShippingTrial {
+    private static final int RELEASES = 1;
+    private static final int COMMUTING = Call.RETURN.ordinal() + 1;
+    private static final List<Classes> WOVEN = List.of(release(1), release(2), release(3));
+
+    private final Random random;
+    private final Size size;
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final Shipping twin = (Shipping) Version.OF_THIS_BUILD.plain().make("Carrier");
+
+    /** The depot of each parcel that takes part. */
+    private final Map<Integer, String> places = new TreeMap<>();
+
+    /** For each parcel, the labels of all releases. */
+    private final Map<Integer, int[]> labels = new HashMap<>();
+
+    private int lastId;
+    private int release;
+
+    /**
+     * The dimensions of a program.
+     *
+     * @param filling how many parcels each depot has besides, which only move when it is closed
+     * @param steps how many calls each thread makes at a time
+     */
+    record Size(int depots, int filling, int threads, int steps, int runs) {}
+
+    private record Drawn(Call call, String depot, String other, int parcel, int value, boolean fails) {
+        void makeOn(Shipping program) {
+            program.call(call, depot, other, parcel, value, fails);
+        }
+    }
+
+    ShippingTrial(long seed, Size size) {
+        this.random = new Random(seed);
+        this.size = size;
+    }
+
+    private static Classes release(int number) {
+        return Version.OF_THIS_BUILD.woven().renaming("abel1", "abel" + number);
+    }
+
+    /** Throws an {@link AssertionError} where a promise is broken. */
+    void run() throws Throwable {
+        for (int run = 0; run <= size.runs; run++) {
+            release = random.nextInt(RELEASES);
+            Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+            RecordedEvents events = new RecordedEvents();
+            environment.add(events);
+            try (Environment.Binding bound = environment.bind();
+                    Environment.Binding strict = Verification.enable(environment, Verification.Level.STRICT)) {
+                run(environment, run);
+            }
+            assertThat(events.of(StoreEvent.Noticed.class))
+                    .noneMatch(each -> each.eventCode() == StoreCode.COMPACTION_FAILED
+                            || each.eventCode() == StoreCode.CHANGE_AFTER_COLLECTION);
+        }
+    }
+
+    private void run(Environment environment, int run) throws Throwable {
+        environment.configuration().set("reknit.store.default.maxLogBytes", "65536");
+        environment.configuration().set("reknit.store.default.cacheBytes", random.nextBoolean() ? "0" : "1000000");
+        Stores.of(environment).bind(Stores.DEFAULT, FolderStore.open(disk.open(), Run.SETTINGS));
+        Shipping program = (Shipping) WOVEN.get(release).make("Carrier");
+        program.useStore();
+        boolean isKilled = true;
+        try {
+            for (int i = 0; run == 0 && i < size.depots; i++) {
+                program.fill(depot(i), 1 + i * size.filling, size.filling);
+                twin.fill(depot(i), 1 + i * size.filling, size.filling);
+            }
+            compare(program);
+            if (run < size.runs) {
+                playAlone(program);
+                playTogether(program);
+                playAlone(program);
+            }
+            isKilled = random.nextInt(3) > 0;
+        } finally {
+            end(environment, isKilled);
+        }
+    }
+
+    private void end(Environment environment, boolean isKilled) {
+        if (isKilled) {
+            disk.crash(random.nextInt(1000));
+        }
+        try {
+            Stores.of(environment).close();
+        } catch (RuntimeException failure) {
+            if (!isKilled) {
+                throw failure;
+            }
+        }
+    }
+
+    private void compare(Shipping program) {
+        for (int i = 0; i < size.depots; i++) {
+            assertThat(program.describe(depot(i))).as(depot(i)).isEqualTo(twin.describe(depot(i)));
+        }
+        places.forEach((parcel, depot) -> assertThat(program.label(depot, parcel))
+                .as("label of parcel %d in release %d", parcel, release + 1)
+                .isEqualTo(labels.get(parcel)[release]));
+    }
+
+    private void playAlone(Shipping program) {
+        List<Integer> parcels = new ArrayList<>(places.keySet());
+        for (int i = 0; i < size.steps; i++) {
+            play(program, draw(parcels, Call.values().length));
+        }
+    }
+
+    /** The threads use the same depots, but each has its own parcels. So the twin can make their calls in any order. */
+    private void playTogether(Shipping program) throws Throwable {
+        List<List<Integer>> parcels = new ArrayList<>();
+        for (int i = 0; i < size.threads; i++) {
+            parcels.add(new ArrayList<>());
+        }
+        places.keySet().forEach(each -> parcels.get(each % size.threads).add(each));
+        List<FutureTask<Void>> tasks = new ArrayList<>();
+        for (List<Integer> own : parcels) {
+            List<Drawn> calls = new ArrayList<>();
+            for (int i = 0; i < size.steps; i++) {
+                calls.add(draw(own, COMMUTING));
+            }
+            tasks.add(new FutureTask<>(() -> calls.forEach(each -> play(program, each)), null));
+        }
+        List<Thread> threads = tasks.stream().map(Thread::new).toList();
+        threads.forEach(Thread::start);
+        for (Thread each : threads) {
+            each.join();
+        }
+        try {
+            for (FutureTask<Void> each : tasks) {
+                each.get();
+            }
+        } catch (ExecutionException failed) {
+            throw failed.getCause();
+        }
+    }
+
+    private static void play(Shipping program, Drawn drawn) {
+        try {
+            drawn.makeOn(program);
+        } catch (RuntimeException | AssertionError thrown) {
+            if (drawn.fails && thrown.getClass().getSimpleName().equals("Refused")) {
+                return;
+            }
+            throw new AssertionError(drawn + " threw " + thrown, thrown);
+        }
+        assertThat(drawn.fails).as("%s has returned", drawn).isFalse();
+    }
+
+    /** Draws a call on one of some parcels, and makes it on the twin unless it fails. */
+    private Drawn draw(List<Integer> parcels, int kinds) {
+        Call call = parcels.size() < 2 ? Call.CREATE : Call.values()[random.nextInt(kinds)];
+        int parcel = call == Call.CREATE ? 0 : parcels.get(random.nextInt(parcels.size()));
+        String depot = call == Call.CREATE ? depot(random.nextInt(size.depots)) : places.get(parcel);
+        String other = depot;
+        while (other.equals(depot)) {
+            other = depot(random.nextInt(size.depots));
+        }
+        int value = call == Call.CREATE || call == Call.DUPLICATE ? ++lastId : 1 + random.nextInt(100);
+        boolean fails = call.compareTo(Call.HAND_OVER) < 0 && random.nextInt(5) == 0;
+        Drawn drawn = new Drawn(call, depot, other, parcel, value, fails);
+        if (!fails) {
+            drawn.makeOn(twin);
+            follow(drawn, parcels);
+        }
+        return drawn;
+    }
+
+    private void follow(Drawn drawn, List<Integer> parcels) {
+        switch (drawn.call) {
+            case CREATE, DUPLICATE -> {
+                parcels.add(drawn.value);
+                places.put(drawn.value, drawn.depot);
+                labels.put(drawn.value, new int[RELEASES]);
+            }
+            case DROP -> {
+                parcels.remove((Integer) drawn.parcel);
+                places.remove(drawn.parcel);
+            }
+            case LABEL -> labels.get(drawn.parcel)[release] = drawn.value;
+            case OVERWRITE -> labels.get(drawn.parcel)[release] = 0;
+            case MOVE, MOVE_AND_SCAN, HAND_OVER -> places.put(drawn.parcel, drawn.other);
+            case CLOSE, SALVAGE ->
+                places.replaceAll((parcel, depot) -> depot.equals(drawn.depot) ? drawn.other : depot);
+            default -> {}
+        }
+    }
+
+    private static String depot(int number) {
+        return "depot " + number;
+    }
+}
