@@ -35,7 +35,7 @@ class DefectsTest {
             new Defect("dates in a moved part are not shared", "SharedParts", "", "shareUnmarkedIn"),
             new Defect("a copy counts as its original", "Keeper", "bound", "identityHashCode"),
             new Defect("a copier overwrites the mark", "ScopeTouches", "", "restoreIdentity"),
-            new Defect("a rollback skips copied parts", "UndoLog", "look", "copy"));
+            new Defect("a rollback skips fields", "FieldsUndo", "undo", "reknit.undo"));
 
     static final List<Defect> OF_CALLS = List.of(
             new Defect("the undo log is taken for the list of all changes", "Keeper", "written", "told"),

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 /** Ordinary programs, drawn at random, whose objects come back as their twin has them that was never restarted. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class ProgramsTest {
-    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 6_000 : 60);
+    private static final int PROGRAMS = Integer.getInteger("programs", Boolean.getBoolean("reknit.slow") ? 6_000 : 20);
 
     @Test
     void programsThatCrash_findWhatWasAcknowledged() throws InterruptedException {

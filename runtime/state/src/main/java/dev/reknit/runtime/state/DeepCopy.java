@@ -304,9 +304,12 @@ final class DeepCopy {
         }
     }
 
+    /** Sorts the characters of the text, since the order of a hash table depends on its history. */
     private static @Nullable String summary(Object object) {
         try {
-            return object.hashCode() + " " + object;
+            char[] text = object.toString().toCharArray();
+            Arrays.sort(text);
+            return object.hashCode() + " " + new String(text);
         } catch (RuntimeException | StackOverflowError unreadableOrCyclic) {
             return null;
         }
