@@ -27,6 +27,21 @@ public @interface Workflow {
     /** How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}. */
     String keep() default "24h";
 
+    /**
+     * How long a run is retained that has failed without compensating a step, so that an operator can retry it. If
+     * {@link #keep} is longer, that applies.
+     */
+    String keepFailed() default "30d";
+
+    /** Whether a call with the key of a failed run replaces that run. By default, it gets the recorded exception. */
+    boolean restartFailed() default false;
+
+    /**
+     * The maximum number of its runs that one process executes in the background, including those that wait on their
+     * threads; 0 for the default of its store. The others stay queued. Direct calls do not count.
+     */
+    int concurrency() default 0;
+
     /** The name of the store that holds the runs. */
     String store() default "default";
 }

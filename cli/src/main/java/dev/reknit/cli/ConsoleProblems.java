@@ -4,7 +4,6 @@ import dev.reknit.runtime.store.MemberStatus;
 import dev.reknit.runtime.view.BreakerView;
 import dev.reknit.runtime.view.GuardedView;
 import dev.reknit.runtime.view.PoolView;
-import dev.reknit.workflow.internal.RunReader.Run;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,7 +48,11 @@ final class ConsoleProblems {
         addStores(reading);
         addBackups(reading);
         addClusters(program);
-        program.blockedRuns().values().forEach(this::addBlocked);
+        program.runProblems().values().forEach(this::addRuns);
+        String unreadable = program.runsFailure();
+        if (unreadable != null && program.outage() == null) {
+            warning("workflows", "The runs cannot be read", unreadable);
+        }
         for (BreakerView each : reading.view().breakers()) {
             String title = "Breaker " + each.name() + " is " + words(each.state());
             if (each.state().equals("OPEN") || each.state().equals("FORCED_OPEN")) {
@@ -73,9 +76,12 @@ final class ConsoleProblems {
         }
     }
 
-    void addBlocked(List<Run> runs) {
-        runs.forEach(run ->
-                error("workflows", "Run " + run.key() + " of " + run.name() + " is blocked", run.reason(), null));
+    void addRuns(List<RunProblems.Problem> found) {
+        for (RunProblems.Problem each : found) {
+            (each.isError() ? errors : warnings)
+                    .add(problem(each.isError() ? "error" : "warning", "workflows", each.title(), each.detail())
+                            .verbatim("parameters", each.link()));
+        }
     }
 
     private void addPool(PoolView pool) {

@@ -7,7 +7,6 @@ import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.store.ClusterMXBean;
 import dev.reknit.runtime.store.MemberStatus;
 import dev.reknit.workflow.internal.RunReader;
-import dev.reknit.workflow.internal.RunReader.Run;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.nio.file.Path;
@@ -42,7 +41,7 @@ final class ConsoleProgram implements AutoCloseable {
     private final Thread onExit = new Thread(this::detach);
     private final ConsolePoller<ConsoleReading> readings;
     private final ConsolePoller<Map<String, List<MemberStatus>>> clusters;
-    private final ConsolePoller<Map<String, List<Run>>> blockedRuns;
+    private final ConsolePoller<Map<String, List<RunProblems.Problem>>> runProblems;
     private volatile Map<String, ? extends RunReader> workflows = Map.of();
     private volatile @Nullable Instant readAt;
     private long lastEvent;
@@ -56,7 +55,7 @@ final class ConsoleProgram implements AutoCloseable {
         properties = process.systemProperties();
         readings = new ConsolePoller<>(INTERVAL, () -> remotely(this::read));
         clusters = new ConsolePoller<>(INTERVAL, () -> remotely(this::readClusters));
-        blockedRuns = new ConsolePoller<>(INTERVAL, () -> remotely(this::readBlockedRuns));
+        runProblems = new ConsolePoller<>(INTERVAL, () -> remotely(this::readRunProblems));
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
@@ -104,16 +103,22 @@ final class ConsoleProgram implements AutoCloseable {
         return members;
     }
 
-    private Map<String, List<Run>> readBlockedRuns() throws IOException {
+    private Map<String, List<RunProblems.Problem>> readRunProblems() throws IOException {
         workflows = process.workflows();
-        Map<String, List<Run>> blocked = new TreeMap<>();
-        workflows.forEach((store, runs) -> blocked.put(store, ConsoleRuns.blocked(runs)));
-        return blocked;
+        Map<String, List<RunProblems.Problem>> problems = new TreeMap<>();
+        workflows.forEach((store, runs) -> problems.put(store, RunProblems.of(runs, store)));
+        return problems;
     }
 
-    /** Returns the first blocked runs of each store that has workflows. */
-    Map<String, List<Run>> blockedRuns() {
-        return Objects.requireNonNullElse(blockedRuns.value(), Map.of());
+    /** Returns the problems of each store that has workflows. */
+    Map<String, List<RunProblems.Problem>> runProblems() {
+        return Objects.requireNonNullElse(runProblems.value(), Map.of());
+    }
+
+    /** Returns why the runs cannot be read; null if they can. */
+    @Nullable
+    String runsFailure() {
+        return runProblems.failure();
     }
 
     /** Answers a request of the workflow page, unless the process is known not to respond. */
@@ -189,7 +194,7 @@ final class ConsoleProgram implements AutoCloseable {
     private void detach() {
         readings.close();
         clusters.close();
-        blockedRuns.close();
+        runProblems.close();
         if (!hasEnded()) {
             CompletableFuture.runAsync(this::disconnect)
                     .completeOnTimeout(null, UNRESPONSIVE_SECONDS, TimeUnit.SECONDS)

@@ -2,12 +2,15 @@ package dev.reknit.cli;
 
 import dev.reknit.runtime.jmx.ReknitMXBean;
 import dev.reknit.runtime.reliability.Lifetimes;
+import dev.reknit.runtime.view.AtomicView;
+import dev.reknit.runtime.view.GuardedView;
 import dev.reknit.runtime.view.ProgramView;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The state of an application at one moment.
@@ -27,6 +30,12 @@ record ConsoleReading(
     static final ConsoleReading EMPTY =
             new ConsoleReading(ProgramView.of(List.of(), List.of()), Map.of(), List.of(), Set.of(), Map.of(), Map.of());
 
+    /** The package of the workflow engine, whose classes are woven too. */
+    private static final String ENGINE = "dev.reknit.workflow.internal.";
+
+    private static final Pattern ENGINE_ATOMICS =
+            Pattern.compile("(.*\\.)?(RunShard\\.change|(Start|Staging)Slot\\.locked|StepUnit\\.run)\\b.*");
+
     static ConsoleReading of(LiveProcess process, ReknitMXBean runtime) throws IOException {
         Map<String, String> targets = new TreeMap<>();
         Map<String, String> failures = new TreeMap<>();
@@ -37,12 +46,33 @@ record ConsoleReading(
             }
         });
         return new ConsoleReading(
-                runtime.view(),
+                withoutInternals(runtime.view()),
                 runtime.meterValues(new String[] {"ft.store.", "ft.backup.", "ft.quorum."}),
-                process.lifetimes(null),
+                process.lifetimes(null).stream()
+                        .filter(each -> !each.subject().startsWith(ENGINE))
+                        .toList(),
                 process.beans("CircuitBreaker").keySet(),
                 targets,
                 failures);
+    }
+
+    private static ProgramView withoutInternals(ProgramView view) {
+        List<GuardedView> methods = view.methods().stream()
+                .filter(each -> !each.type().startsWith(ENGINE))
+                .map(each -> new GuardedView(
+                        each.type(),
+                        each.method(),
+                        each.policies().stream()
+                                .filter(policy -> !policy.name().equals("StepAttempt"))
+                                .toList(),
+                        each.numbers()))
+                .toList();
+        List<AtomicView> atomics = view.atomics().stream()
+                .filter(each -> each.inDoubt() > 0
+                        || !ENGINE_ATOMICS.matcher(each.name()).matches())
+                .toList();
+        return new ProgramView(
+                methods, view.breakers(), view.bulkheads(), view.rateLimits(), view.pools(), atomics, view.stores());
     }
 
     /** Returns the values of a meter by the value of its only tag. */

@@ -85,7 +85,7 @@ final class ConsoleSession implements AutoCloseable {
                 .with("title", title)
                 .verbatim(
                         "workflowStores",
-                        program == null ? List.of() : program.blockedRuns().keySet())
+                        program == null ? List.of() : program.runProblems().keySet())
                 .with("stores", reading().view().stores());
         ConsoleProblems problems = new ConsoleProblems();
         stores.values().forEach(each -> each.report(problems));

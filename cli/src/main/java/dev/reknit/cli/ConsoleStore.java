@@ -8,7 +8,6 @@ import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.workflow.internal.Operations;
-import dev.reknit.workflow.internal.RunReader.Run;
 import dev.reknit.workflow.internal.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +37,7 @@ final class ConsoleStore implements AutoCloseable {
     private final StorePlace place;
     private final @Nullable KeyProvider keys;
     private volatile @Nullable ConsolePoller<Verdict> verification;
-    private volatile @Nullable ConsolePoller<List<Run>> blockedRuns;
+    private volatile @Nullable ConsolePoller<List<RunProblems.Problem>> runProblems;
     private volatile @Nullable String encounteredDamage;
     private long generation = -1;
 
@@ -76,14 +75,26 @@ final class ConsoleStore implements AutoCloseable {
         });
     }
 
-    /** Starts polling the blocked runs, which a shared store can list without reading a journal. */
+    /** Looks for runs that need attention: repeatedly in a shared store, and once where that takes reading a journal. */
     void watchRuns() {
-        if (place.pathIfAny() == null) {
-            blockedRuns = new ConsolePoller<>(RUNS_INTERVAL, () -> {
-                try (RunStore rows = place.sharedRuns(keys)) {
-                    return rows == null ? List.of() : ConsoleRuns.blocked(new Operations(rows));
-                }
-            });
+        boolean hasRows = place.hasSharedRuns(keys);
+        runProblems = new ConsolePoller<>(
+                hasRows ? RUNS_INTERVAL : null, hasRows ? this::problemsOfRows : this::problemsOfSavedRuns);
+    }
+
+    private List<RunProblems.Problem> problemsOfRows() {
+        try (RunStore rows = place.sharedRuns(keys)) {
+            return rows == null ? List.of() : RunProblems.of(new Operations(rows), "");
+        }
+    }
+
+    private List<RunProblems.Problem> problemsOfSavedRuns() throws IOException {
+        if (!place.objects().isEmpty()) {
+            return List.of();
+        }
+        try (Folder folder = place.look()) {
+            StoreView view = StoreArguments.view(folder, keys);
+            return RunProblems.of(new SavedRuns(view, Holdings.of(view), place), "");
         }
     }
 
@@ -106,6 +117,10 @@ final class ConsoleStore implements AutoCloseable {
     String verification() {
         ConsolePoller<Verdict> poller = Objects.requireNonNull(verification);
         Verdict verdict = poller.value();
+        ConsolePoller<?> runs = runProblems;
+        if (runs != null && runs.value() == null && runs.failure() == null) {
+            return null;
+        }
         return verdict == null ? poller.failure() : verdict.summary;
     }
 
@@ -121,8 +136,13 @@ final class ConsoleStore implements AutoCloseable {
         } else if (failure != null) {
             to.error("objects", "The store cannot be verified", failure, command);
         }
-        if (blockedRuns != null) {
-            to.addBlocked(Objects.requireNonNullElse(blockedRuns.value(), List.of()));
+        ConsolePoller<List<RunProblems.Problem>> runs = runProblems;
+        if (runs != null) {
+            to.addRuns(Objects.requireNonNullElse(runs.value(), List.of()));
+            String unreadable = runs.failure();
+            if (unreadable != null && verdict != null && damage == null) {
+                to.warning("workflows", "The runs cannot be read", unreadable);
+            }
         }
         String outdated = ClusterFiles.warning(place.pathIfAny());
         if (outdated != null) {
@@ -204,8 +224,8 @@ final class ConsoleStore implements AutoCloseable {
         return read(
                 query,
                 () -> shared.isEmpty()
-                        ? ConsoleRuns.page(new SavedRuns(index(place).view, index(place).holdings), query)
-                        : new ConsoleJson().with("runs", List.of()));
+                        ? ConsoleRuns.page(new SavedRuns(index(place).view, index(place).holdings, place), query)
+                        : new ConsoleJson().with("runs", List.of()).with("counts", List.of()));
     }
 
     private synchronized ConsoleJson read(Query query, Supplier<ConsoleJson> reader) {
@@ -240,7 +260,13 @@ final class ConsoleStore implements AutoCloseable {
                     : null;
             Holdings holdings = Holdings.of(view);
             index = new Index(
-                    part, view, holdings, holdings.names().stream().sorted().toList());
+                    part,
+                    view,
+                    holdings,
+                    holdings.names().stream()
+                            .filter(each -> !each.equals(SavedRuns.SHARDS))
+                            .sorted()
+                            .toList());
         }
         return index;
     }
@@ -260,8 +286,8 @@ final class ConsoleStore implements AutoCloseable {
         if (verification != null) {
             verification.close();
         }
-        if (blockedRuns != null) {
-            blockedRuns.close();
+        if (runProblems != null) {
+            runProblems.close();
         }
         dropIndex();
     }

@@ -199,7 +199,9 @@ final class LiveProcess implements AutoCloseable {
 
     /** Returns the workflow runs by store. */
     Map<String, WorkflowsMXBean> workflows() throws IOException {
-        return proxies("Workflows", WorkflowsMXBean.class);
+        Map<String, WorkflowsMXBean> stores = proxies("Workflows", WorkflowsMXBean.class);
+        stores.replaceAll((store, bean) -> OlderRunsBean.tolerating(bean));
+        return stores;
     }
 
     /** The beans of a type, by what they stand for. */

@@ -1,18 +1,25 @@
 package dev.reknit.cli;
 
+import dev.reknit.runtime.config.Durations;
 import dev.reknit.runtime.store.StoreView;
 import dev.reknit.runtime.view.Json;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunReader.Detail;
 import dev.reknit.workflow.internal.RunReader.Entry;
-import dev.reknit.workflow.internal.RunReader.History;
+import dev.reknit.workflow.internal.RunReader.Query;
+import dev.reknit.workflow.internal.RunReader.Report;
 import dev.reknit.workflow.internal.RunReader.Run;
+import dev.reknit.workflow.internal.RunReader.Summary;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.WorkflowsMXBean;
+import dev.reknit.workflow.internal.WorkflowsMXBean.Changes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,11 +40,13 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Lists, shows and operates the runs of workflows. FOLDER may also be a process id.",
+            "Without a KEY, an action changes all runs that NAME, --state, --since and --key-contains select.",
             "Changes need a process id or the URL of a shared store. Exits with 1 if it prints a blocked run."
         })
 final class RunsCommand implements Callable<Integer> {
     private static final int PAGE = 1_000;
-    private static final int REASON_COLUMNS = 60;
+    private static final int NAME_COLUMNS = 60;
+    private static final int REASON_COLUMNS = 160;
 
     enum Action {
         LIST,
@@ -72,8 +81,20 @@ final class RunsCommand implements Callable<Integer> {
     @Option(
             names = "--state",
             paramLabel = "STATE",
-            description = "Lists only runs in this state: ${COMPLETION-CANDIDATES}.")
+            description = "Selects the runs in this state: ${COMPLETION-CANDIDATES}.")
     private @Nullable RunState state;
+
+    @Option(
+            names = "--since",
+            paramLabel = "DURATION",
+            description = "Selects the runs whose latest record is at most this old, such as 1h.")
+    private @Nullable String since;
+
+    @Option(
+            names = "--key-contains",
+            paramLabel = "TEXT",
+            description = "Selects the runs whose key contains this text.")
+    private String keyPart = "";
 
     @Option(names = "--store", paramLabel = "NAME", description = "The store, if the process has runs in several.")
     private @Nullable String storeName;
@@ -101,7 +122,7 @@ final class RunsCommand implements Callable<Integer> {
                         + ". Pass its process id instead.");
             }
             return Math.max(
-                    print(new SavedRuns(view, Holdings.of(view))),
+                    print(new SavedRuns(view, Holdings.of(view), store.place())),
                     store.told(view, spec.commandLine().getErr()));
         }
     }
@@ -111,10 +132,32 @@ final class RunsCommand implements Callable<Integer> {
             case LIST -> require(key == null, "list takes no KEY; use show for one run");
             case PAUSE, RESUME ->
                 require(name == null, word(action) + " applies to the whole store, and takes no NAME");
-            default -> require(key != null, word(action) + " needs the NAME and KEY of a run");
+            case SHOW -> require(key != null, "show needs the NAME and KEY of a run");
+            default ->
+                require(
+                        key != null || state != null,
+                        word(action) + " needs the NAME and KEY of a run, or --state to change many");
         }
-        require(state == null || action == Action.LIST, "--state applies only to list");
+        require(
+                (state == null && since == null && keyPart.isEmpty())
+                        || (key == null && action != Action.PAUSE && action != Action.RESUME),
+                "--state, --since and --key-contains select many runs, so they cannot be combined with a KEY, pause or resume");
+        require(name == null || !name.isEmpty(), "NAME is empty; omit it to select all workflows");
         require(storeName == null || isProcess, "--store applies only to a process; append #NAME to a URL");
+    }
+
+    private Query query() {
+        long earliest = 0;
+        if (since != null) {
+            try {
+                require(!since.matches("[\\d\\s]*"), "--since needs a unit, as in 30m or 1h");
+                earliest = System.currentTimeMillis() - Durations.parse(since, ChronoUnit.MILLIS, "--since");
+            } catch (IllegalArgumentException malformed) {
+                throw new ParameterException(
+                        spec.commandLine(), "--since " + Texts.quoted(since) + " is not a duration such as 30m or 1h.");
+            }
+        }
+        return new Query(Objects.requireNonNullElse(name, ""), state, keyPart, earliest, false, false, null);
     }
 
     private void require(boolean condition, String message) {
@@ -141,6 +184,9 @@ final class RunsCommand implements Callable<Integer> {
         String workflow = String.valueOf(name);
         String run = String.valueOf(key);
         try {
+            if (key == null && state != null && action != Action.LIST) {
+                return changeAll(runs);
+            }
             switch (action) {
                 case LIST, SHOW -> {
                     return print(runs);
@@ -162,9 +208,30 @@ final class RunsCommand implements Callable<Integer> {
         return 0;
     }
 
+    private int changeAll(WorkflowsMXBean runs) {
+        Changes changes = runs.applyToAll(WorkflowsMXBean.Action.valueOf(action.name()), query());
+        String skipped = changes.skipped() == 0
+                ? ""
+                : ". Skipped " + changes.skipped() + " whose state or history does not allow it";
+        spec.commandLine()
+                .getOut()
+                .println(
+                        json
+                                ? Json.of(Map.of(
+                                        "recorded",
+                                        word(action),
+                                        "changed",
+                                        changes.changed(),
+                                        "skipped",
+                                        changes.skipped()))
+                                : "Recorded: " + word(action) + " " + changes.changed()
+                                        + (changes.changed() == 1 ? " run" : " runs") + skipped);
+        return 0;
+    }
+
     private int print(RunReader runs) {
         PrintWriter out = spec.commandLine().getOut();
-        boolean blocked = name == null || key == null ? list(runs, out) : show(history(runs, name, key), out);
+        boolean blocked = name == null || key == null ? list(runs, out) : show(report(runs, name, key), out);
         if (runs.isPaused()) {
             spec.commandLine().getErr().println("The store's workflows are paused. The action resume continues them.");
         }
@@ -175,68 +242,104 @@ final class RunsCommand implements Callable<Integer> {
     private boolean list(RunReader runs, PrintWriter out) {
         Table table = new Table("WORKFLOW", "KEY", ">VERSION", "STATE", "STARTED", "DETAIL");
         boolean blocked = false;
-        List<Run> page = runs.list(name, state, "", "", PAGE);
+        Query query = query();
+        List<Summary> page = runs.search(query, PAGE);
         if (page.isEmpty() && !json) {
             out.println("No runs found.");
         }
         while (!page.isEmpty()) {
-            blocked |= page.stream().anyMatch(each -> each.state() == RunState.BLOCKED);
-            if (json) {
-                page.forEach(each -> out.println(Json.of(each)));
-            } else {
-                page.forEach(each -> table.add(
-                        Texts.plain(each.name()),
-                        Texts.plain(each.key()),
-                        "" + each.version(),
-                        word(each.state()),
-                        time(each.created()),
-                        Texts.cut(detail(each), REASON_COLUMNS)));
+            for (Summary each : page) {
+                Run run = each.run();
+                blocked |= run.state() == RunState.BLOCKED;
+                if (json) {
+                    out.println(Json.of(fields(each)));
+                } else {
+                    table.add(
+                            Texts.plain(run.name()),
+                            Texts.plain(run.key()),
+                            "" + run.version(),
+                            word(run.state()),
+                            time(run.created()),
+                            Texts.cut(detail(each), REASON_COLUMNS));
+                }
+            }
+            if (!json) {
                 table.print(out);
             }
-            Run last = page.get(page.size() - 1);
-            page = runs.list(name, state, last.name(), last.key(), PAGE);
+            page = page.size() < PAGE
+                    ? List.of()
+                    : runs.search(query.following(page.get(PAGE - 1).run()), PAGE);
         }
         return blocked;
     }
 
-    static History history(RunReader runs, String name, String key) {
-        History history = runs.find(name, key);
-        if (history == null) {
+    /** Returns the fields of the run, followed by those of its situation. */
+    private static Map<String, @Nullable Object> fields(Summary summary) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.components(summary.run()));
+        fields.putAll(Json.components(summary));
+        fields.remove("run");
+        return fields;
+    }
+
+    private static Map<String, @Nullable Object> fields(Detail record) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(Json.components(record.entry()));
+        fields.put("message", record.message());
+        fields.put("trace", record.trace());
+        return fields;
+    }
+
+    static Report report(RunReader runs, String name, String key) {
+        Report report = runs.report(name, key);
+        if (report == null) {
             throw new CannotException("There is no run " + label(name, key) + ". It may have ended and expired.");
         }
-        return history;
+        return report;
     }
 
     /** Returns whether the run is blocked. */
-    private boolean show(History history, PrintWriter out) {
-        Run run = history.run();
+    private boolean show(Report report, PrintWriter out) {
+        Run run = report.summary().run();
         if (json) {
-            out.println(Json.of(history));
+            Map<String, Object> all = new LinkedHashMap<>();
+            all.put("run", fields(report.summary()));
+            all.put(
+                    "records",
+                    report.records().stream().map(RunsCommand::fields).toList());
+            out.println(Json.of(all));
         } else {
+            String detail = detail(report.summary());
             out.println(label(run.name(), run.key()) + ", version " + run.version() + ", " + word(run.state())
-                    + (detail(run).isEmpty() ? "" : ": " + detail(run)));
-            Table table = new Table("TIME", "RECORD", ">STEP", "NAME", ">ATTEMPT", "EXCEPTION");
-            for (Entry each : history.records()) {
-                String step = each.position() < 0 ? "undo " + -each.position() : count(each.position());
-                table.add(
-                        time(each.time()),
-                        word(each.kind()),
-                        step,
-                        Texts.plain(each.name()),
-                        count(each.attempt()),
-                        Texts.plain(each.error()));
-            }
-            table.print(out);
+                    + (detail.isEmpty() ? "" : ": " + detail));
+            printRecords(report.records(), out);
         }
         return run.state() == RunState.BLOCKED;
     }
 
-    private static String detail(Run run) {
-        return switch (run.state()) {
-            case WAITING -> "until " + time(run.due());
-            case RUNNING, UNDOING -> run.cancelled() ? "cancellation requested" : "";
-            default -> Texts.plain(run.reason());
-        };
+    /** Ends with the latest stack trace. */
+    private static void printRecords(List<Detail> records, PrintWriter out) {
+        Table table = new Table("TIME", "RECORD", ">STEP", "NAME", ">ATTEMPT", "EXCEPTION");
+        String trace = "";
+        for (Detail record : records) {
+            Entry each = record.entry();
+            String exception = each.error() + (record.message().isEmpty() ? "" : ": " + record.message());
+            table.add(
+                    time(each.time()),
+                    word(each.kind()),
+                    each.position() < 0 ? "undo " + -each.position() : count(each.position()),
+                    Texts.cut(Texts.plain(each.name()), NAME_COLUMNS),
+                    count(each.attempt()),
+                    Texts.cut(Texts.plain(exception), REASON_COLUMNS));
+            trace = record.trace().isEmpty() ? trace : record.trace();
+        }
+        table.print(out);
+        if (!trace.isEmpty()) {
+            out.println();
+            trace.lines().forEach(line -> out.println(Texts.plain(line.replace("\t", "    "))));
+        }
+    }
+
+    private static String detail(Summary summary) {
+        return Texts.plain(RunTexts.detail(summary, RunsCommand::time));
     }
 
     private static String label(String name, String key) {

@@ -5,26 +5,44 @@ import dev.reknit.runtime.durable.StoredStates.StoredState;
 import dev.reknit.runtime.encoding.StateNode;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
+import dev.reknit.workflow.internal.RunStore;
+import dev.reknit.workflow.internal.StoredRecord;
+import dev.reknit.workflow.internal.StoredRun;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The workflow runs of an unshared store, read from its durable objects without locking it. */
 final class SavedRuns implements RunReader {
-    private static final String SHARDS = "reknit.runs";
+    /** The name of the objects that hold the runs. */
+    static final String SHARDS = "reknit.runs";
 
-    private final NavigableMap<Id, History> runs =
+    private static final Pattern HOLDER = Pattern.compile("process (\\d{1,18}) on (.*), started \\S+");
+
+    private final NavigableMap<Id, Report> runs =
             new TreeMap<>(Comparator.comparing(Id::name).thenComparing(Id::key));
+    private final String holder;
     private boolean paused;
 
     private record Id(String name, String key) {}
 
-    SavedRuns(Store store, Holdings holdings) {
+    SavedRuns(Store store, Holdings holdings, StorePlace place) {
+        holder = holder(place.pathIfAny());
         List<Identity> shards = holdings.from(new Identity(SHARDS, null))
                 .takeWhile(each -> each.name().equals(SHARDS))
                 .map(StoredObject::identity)
@@ -33,6 +51,24 @@ final class SavedRuns implements RunReader {
         String damage = holdings.damage();
         if (damage != null) {
             throw new CannotException(damage);
+        }
+    }
+
+    /** Returns the process that has the store open; empty if there certainly is none. */
+    private static String holder(@Nullable Path folder) {
+        try {
+            if (folder == null) {
+                return "the process that holds the store, if any";
+            }
+            String line =
+                    Files.readString(folder.resolve("lock")).lines().findFirst().orElse("");
+            Matcher process = HOLDER.matcher(line);
+            boolean hasEnded = process.matches()
+                    && ProcessHandle.of(Long.parseLong(process.group(1))).isEmpty()
+                    && process.group(2).equals(InetAddress.getLocalHost().getHostName());
+            return hasEnded ? "" : line;
+        } catch (IOException noLock) {
+            return "";
         }
     }
 
@@ -47,45 +83,56 @@ final class SavedRuns implements RunReader {
         Fields shard = new Fields(state, state.root());
         paused |= Boolean.parseBoolean(shard.text("paused"));
         Map<StateNode, StateNode> histories = shard.map("records");
+        Map<StateNode, StateNode> owners = shard.map("owners");
         for (StateNode each : shard.map("runs").values()) {
             Fields row = new Fields(state, each);
-            Run run = run(row);
-            StateNode records = state.resolved(Objects.requireNonNull(histories.get(row.get("id"))));
-            List<Entry> entries = ((StateNode.Elements) records)
+            StoredRun run = run(row);
+            StateNode history = state.resolved(Objects.requireNonNull(histories.get(row.get("id"))));
+            List<StoredRecord> records = ((StateNode.Elements) history)
                     .elements().stream()
-                            .map(record -> entry(new Fields(state, record)))
+                            .map(record -> record(new Fields(state, record)))
                             .toList();
-            runs.put(new Id(run.name(), run.key()), new History(run, entries));
+            StoredRecord last = records.isEmpty() ? null : records.get(records.size() - 1);
+            String owner = owners.containsKey(row.get("id")) ? holder : "";
+            runs.put(
+                    new Id(run.name(), run.key()),
+                    Operations.describe(new RunStore.Row(run, last, owner, null), records));
         }
     }
 
-    private static Run run(Fields row) {
-        return new Run(
+    private static StoredRun run(Fields row) {
+        return new StoredRun(
                 row.text("name"),
                 row.text("key"),
+                UUID.fromString(row.text("id")),
                 (int) row.number("version"),
                 RunState.valueOf(row.text("state")),
                 row.number("created"),
                 row.number("due"),
+                row.number("keep"),
+                row.number("epoch"),
+                (int) row.number("claims"),
                 Boolean.parseBoolean(row.text("cancelled")),
                 row.text("reason"));
     }
 
-    private static Entry entry(Fields row) {
-        return new Entry(
+    private static StoredRecord record(Fields row) {
+        return new StoredRecord(
+                (int) row.number("index"),
                 (int) row.number("position"),
-                row.text("kind"),
+                StoredRecord.Kind.valueOf(row.text("kind")),
                 row.text("name"),
                 row.number("time"),
                 (int) row.number("attempt"),
-                row.text("error"));
+                row.text("error"),
+                row.text("payload").getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @Override
     public List<Run> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
         return runs.tailMap(new Id(afterName, afterKey), false).values().stream()
-                .map(History::run)
+                .map(each -> each.summary().run())
                 .filter(each -> (name == null || each.name().equals(name)) && (state == null || each.state() == state))
                 .limit(limit)
                 .toList();
@@ -93,6 +140,26 @@ final class SavedRuns implements RunReader {
 
     @Override
     public @Nullable History find(String name, String key) {
+        Report report = report(name, key);
+        return report == null
+                ? null
+                : new History(
+                        report.summary().run(),
+                        report.records().stream().map(Detail::entry).toList());
+    }
+
+    @Override
+    public List<Summary> search(Query query, int limit) {
+        Run after = query.newestFirst() ? null : query.after();
+        Stream<Summary> found = (after == null ? runs : runs.tailMap(new Id(after.name(), after.key()), false))
+                .values().stream().map(Report::summary).filter(query::matches);
+        return (query.newestFirst() ? found.sorted(Comparator.comparing(Summary::run, query.order())) : found)
+                .limit(limit)
+                .toList();
+    }
+
+    @Override
+    public @Nullable Report report(String name, String key) {
         return runs.get(new Id(name, key));
     }
 

@@ -1,6 +1,7 @@
 package com.acme;
 
 import dev.reknit.Key;
+import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.workflow.WorkflowException;
@@ -10,6 +11,9 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 
 /** Leaves runs in several states. Each line of its input is the key of a run, whose outcome it prints. */
 public class Checkout {
@@ -39,6 +43,33 @@ public class Checkout {
         return "paid";
     }
 
+    @Workflow
+    @Step
+    @Retry(maxRetries = 20, delay = 600_000)
+    void transfer(@Key String order) throws IOException {
+        throw new IOException("the bank is down");
+    }
+
+    @Workflow
+    @Step
+    void label(@Key String order) throws InterruptedException {
+        new CountDownLatch(1).await();
+    }
+
+    @Workflow
+    @Step
+    void mail(@Key String order) {
+        Objects.requireNonNull(System.getenv("NO_SUCH_ADDRESS"), "the customer has no address");
+    }
+
+    /** Adds many runs that fail, many that wait for their next attempt, and one that hangs. */
+    private String trouble() {
+        IntStream.range(0, 55).forEach(i -> Workflows.start(() -> mail("mail-" + i)));
+        IntStream.range(0, 20).forEach(i -> Workflows.start(() -> transfer("transfer-" + i)));
+        Workflows.start(() -> label("hanging"));
+        return "started";
+    }
+
     private void failIfBroken() {
         if (broken) {
             throw new IllegalStateException("unavailable, password=" + Shop.SECRET);
@@ -46,7 +77,7 @@ public class Checkout {
     }
 
     /** Serves a blocked run with the given key, a failed one and two that sleep. Later steps succeed. */
-    static void fill(String blocked) {
+    static Checkout fill(String blocked) {
         Checkout checkout = new Checkout();
         Workflows.serve(checkout);
         Workflows.start(() -> checkout.place(blocked, true, false));
@@ -56,6 +87,7 @@ public class Checkout {
         outcome(blocked);
         outcome("declined");
         checkout.broken = false;
+        return checkout;
     }
 
     private static Object outcome(String key) {
@@ -68,9 +100,9 @@ public class Checkout {
     }
 
     public static void main(String[] arguments) throws IOException {
-        fill("stuck");
+        Checkout checkout = fill("stuck");
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                 .lines()
-                .forEach(key -> System.out.println(outcome(key)));
+                .forEach(key -> System.out.println(key.equals("trouble") ? checkout.trouble() : outcome(key)));
     }
 }

@@ -17,9 +17,9 @@ function problems(status) {
   if (count) {
     return card(count === 1 ? '1 problem' : `${number(count)} problems`,
       count > listed.length && muted(`The first ${listed.length} are shown`),
-      ul({class: 'problems'}, listed.map(each => li({key: each.title},
+      ul({class: 'problems'}, listed.map(each => li({key: each.parameters ? null : each.title},
         badge(each.level, each.level),
-        div(a({href: href(each.page)}, each.title), p({class: 'muted'}, each.detail)),
+        div(a({href: href(each.page, each.parameters)}, each.title), p({class: 'muted'}, each.detail)),
         command(each.command)))));
   }
   const isKnown = status.pid ? status.readAt : status.verification;

@@ -13,8 +13,11 @@ record JdbcSettings(boolean createsTables, int commitTimeoutMillis) {
     static final String CREATE = "createTables";
     private static final String TIMEOUT = "commitTimeout";
 
+    /** Only the Spring Boot starter reads it. */
+    private static final String ATOMIC = "atomic";
+
     static JdbcSettings of(Environment environment, @Nullable ClassLoader loader) {
-        Map<String, Setting> all = environment.configuration().named(PREFIX, List.of(CREATE, TIMEOUT), loader);
+        Map<String, Setting> all = environment.configuration().named(PREFIX, List.of(CREATE, TIMEOUT, ATOMIC), loader);
         Setting create = all.get(CREATE);
         Setting timeout = all.get(TIMEOUT);
         return new JdbcSettings(create == null || Values.flag(create), (int)

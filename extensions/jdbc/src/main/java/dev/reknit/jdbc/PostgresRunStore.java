@@ -32,14 +32,13 @@ import org.jspecify.annotations.Nullable;
  * find them again. Thread-safe.
  */
 final class PostgresRunStore implements RunStore {
-    private static final String COLUMNS =
-            "name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason";
+    static final String COLUMNS = "name, key, id, version, state, created, due, keep, epoch, claims, cancelled, reason";
     private static final String ACTIVE = "state in ('RUNNING', 'WAITING', 'UNDOING')";
     private static final String UNSUSPECTED = "claims < " + StoredRun.SUSPECT_CLAIMS;
-    private static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
+    static final String ENDED = "state in ('DONE', 'FAILED', 'CANCELLED')";
 
     /** Unlike {@link Dialect#locking}, it puts no time limit on a transaction of the application. */
-    private static final String DURABLY = " and case current_setting('synchronous_commit') when 'remote_apply' then ''"
+    static final String DURABLY = " and case current_setting('synchronous_commit') when 'remote_apply' then ''"
             + " else set_config('synchronous_commit', 'on', true) end is not null";
 
     private static final String OWNED =
@@ -53,6 +52,8 @@ final class PostgresRunStore implements RunStore {
     private final @Nullable ProcessLease lease;
     private final StepRows steps;
     private final RunTransactions transactions;
+    private final PostgresInbox inbox;
+    private final PostgresRunIndex index;
     private final AtomicLong tickets = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
 
@@ -70,6 +71,8 @@ final class PostgresRunStore implements RunStore {
         this.lease = lease;
         this.steps = new StepRows(keys);
         this.transactions = new RunTransactions(database, store);
+        this.inbox = new PostgresInbox(this, database, store, steps, transactions);
+        this.index = new PostgresRunIndex(this, database, store, steps, lease);
     }
 
     private static long clockOffset(Database database, Connection connection) throws SQLException {
@@ -135,6 +138,28 @@ final class PostgresRunStore implements RunStore {
             }
             throw unknown;
         }
+    }
+
+    @Override
+    public StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
+        String sql = deletion("id = ? and epoch = ? for update");
+        Sql.Work<Long> delete = connection -> Sql.number(connection, sql, store, ended.id(), ended.epoch());
+        if (transactions.isActive()) {
+            transactions.join(false, delete);
+        } else {
+            call("delete a run", (connection, again) -> delete.run(connection));
+        }
+        return begin(run, start);
+    }
+
+    @Override
+    public Inbox inbox() {
+        return inbox;
+    }
+
+    @Override
+    public Index index() {
+        return index;
     }
 
     @Override
@@ -266,7 +291,7 @@ final class PostgresRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRecord start(StoredRun run) {
-        Sql.Work<List<StoredRecord>> read = connection -> steps.history(connection, run, 1);
+        Sql.Work<List<StoredRecord>> read = connection -> steps.history(connection, run, 1, true);
         return first(
                 transactions.isActive()
                         ? transactions.join(false, read)
@@ -275,7 +300,7 @@ final class PostgresRunStore implements RunStore {
 
     @Override
     public List<StoredRecord> history(StoredRun run) {
-        return call("read a history", (connection, again) -> steps.history(connection, run, Integer.MAX_VALUE));
+        return call("read a history", (connection, again) -> steps.history(connection, run, Integer.MAX_VALUE, true));
     }
 
     @Override
@@ -344,10 +369,18 @@ final class PostgresRunStore implements RunStore {
     }
 
     private int deleteWhere(String condition, Object parameter) {
-        String sql = "with r as (delete from reknit_run where id = any (array(select id from reknit_run"
-                + " where store = ? and " + ENDED + " and " + condition + "))" + DURABLY + " returning id),"
-                + " s as (delete from reknit_step where run = any (array(select id from r))) select count(*) from r";
+        String sql = deletion(condition);
         return call("delete runs", (connection, again) -> (int) Sql.number(connection, sql, store, parameter));
+    }
+
+    private String deletion(String condition) {
+        String messages =
+                ", m as (delete from reknit_message m using r where (m.name, m.key, m.store) = (r.name, r.key, r.store))";
+        return "with r as (delete from reknit_run where id = any (array(select id from reknit_run"
+                + " where store = ? and " + ENDED + " and " + condition + "))" + DURABLY
+                + " returning id, name, key, store),"
+                + " s as (delete from reknit_step where run = any (array(select id from r)))"
+                + (inbox.exists() ? messages : "") + " select count(*) from r";
     }
 
     @Override
@@ -376,7 +409,7 @@ final class PostgresRunStore implements RunStore {
         }
     }
 
-    private <T> T call(String action, Database.Work<T> work) {
+    <T> T call(String action, Database.Work<T> work) {
         try {
             return database.execute(work);
         } catch (IOException e) {
@@ -392,7 +425,7 @@ final class PostgresRunStore implements RunStore {
         return rows.isEmpty() ? null : rows.get(0);
     }
 
-    private static StoredRun run(ResultSet row) throws SQLException {
+    static StoredRun run(ResultSet row) throws SQLException {
         return new StoredRun(
                 row.getString(1),
                 row.getString(2),

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.EnumSet;
 import java.util.Locale;
 
 /** Reknit's tables. Their only definition is the published DDL, {@link Dialect#schema()}. */
@@ -18,7 +19,9 @@ enum Table {
     QUORUM,
     RUN_STORE,
     RUN,
-    STEP;
+    STEP,
+    MESSAGE,
+    SLOW_STEP;
 
     /** Returns whether a connection sees this table. Does not abort its transaction. */
     boolean exists(Connection connection) throws SQLException {
@@ -42,7 +45,7 @@ enum Table {
      * @throws SQLException also if it is not allowed, with the remedy
      */
     void create(Connection connection, boolean allowed) throws SQLException {
-        String schema = this == RUN_STORE || this == RUN || this == STEP
+        String schema = EnumSet.of(RUN_STORE, RUN, STEP, MESSAGE, SLOW_STEP).contains(this)
                 ? "schema-postgresql-workflows.sql"
                 : Dialect.of(connection).schema();
         if (!allowed) {

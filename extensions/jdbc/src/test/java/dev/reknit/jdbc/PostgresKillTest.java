@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Kills and freezes processes that share their runs. A lease takes an hour of virtual time. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
+@Tag("integration")
 class PostgresKillTest extends KillSuite {
     private static PostgresServer server;
 

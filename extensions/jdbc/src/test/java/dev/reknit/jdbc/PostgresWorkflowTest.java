@@ -10,6 +10,9 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.workflow.MessageSuite;
+import dev.reknit.workflow.OperationSuite;
+import dev.reknit.workflow.RecipeSuite;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.SchedulingSuite;
 import dev.reknit.workflow.Workflows;
@@ -37,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -47,6 +51,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** Workflows in a shared store. A lease expires only when a test says so. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @org.junit.jupiter.api.Timeout(180)
+@Tag("integration")
 class PostgresWorkflowTest {
     private static PostgresServer server;
 
@@ -259,9 +264,60 @@ class PostgresWorkflowTest {
 
         @Override
         protected void advance(Duration time) {
-            schema.advance(time);
-            Engines.stores().get("default").claim(Set.of(), 1, false); // A poll reads the clock.
+            pass(schema, time);
         }
+    }
+
+    @Nested
+    class Messages extends MessageSuite {
+        private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
+
+        @Override
+        protected Environment environment() {
+            return sharing(schema.url);
+        }
+
+        @Override
+        protected void advance(Duration time) {
+            pass(schema, time);
+        }
+    }
+
+    @Nested
+    class Operating extends OperationSuite {
+        private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
+
+        @Override
+        protected Environment environment() {
+            return sharing(schema.url);
+        }
+
+        @Override
+        protected void advance(Duration time) {
+            pass(schema, time);
+        }
+    }
+
+    @Nested
+    class ManualRecipes extends RecipeSuite {
+        private final VirtualTimeSchema schema = new VirtualTimeSchema(server);
+
+        @Override
+        protected Environment environment() {
+            return sharing(schema.url);
+        }
+
+        @Override
+        protected void advance(Duration time) {
+            pass(schema, time);
+        }
+    }
+
+    /** Extends the leases too, because their renewal follows the real clock. */
+    private static void pass(VirtualTimeSchema schema, Duration time) {
+        schema.sql.update("update reknit_lease set expires = expires + ? where expires > 0", time.toMillis());
+        schema.advance(time);
+        Engines.stores().get("default").claim(Set.of(), 1, false); // A poll reads the clock.
     }
 
     @Nested

@@ -167,6 +167,7 @@ final class RuntimeKeys {
         }
         Set<String> known = new TreeSet<>(Stores.words(loader));
         STORE_PARTS.forEach(each -> known.add(each + ".to"));
+        known.addAll(List.of("workflows.concurrency", "workflows.execute"));
         return among(known, elements, "a store");
     }
 

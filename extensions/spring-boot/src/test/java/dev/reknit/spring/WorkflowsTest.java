@@ -9,32 +9,42 @@ import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
 import dev.reknit.workflow.WorkflowException;
+import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Operations;
 import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.MDC;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.client.HttpClientErrorException;
 
 /** Workflows of beans, and the transactions of their steps. */
 @Timeout(180)
@@ -45,7 +55,7 @@ class WorkflowsTest {
     @TempDir
     Path folder;
 
-    @Import({ReknitAutoConfiguration.class, Rows.class, Desk.class, Teller.class})
+    @Import({ReknitAutoConfiguration.class, Rows.class, Desk.class, Teller.class, Listener.class})
     @EnableTransactionManagement(proxyTargetClass = true)
     static class Application {}
 
@@ -143,6 +153,53 @@ class WorkflowsTest {
         void refund(Ending ending) {
             assertThat(TransactionSynchronizationManager.isActualTransactionActive())
                     .isTrue();
+        }
+    }
+
+    /** Starts a run for each event, once its transaction has committed. */
+    static class Listener {
+        @Autowired
+        private ObjectProvider<Desk> desk;
+
+        @Autowired
+        private PlatformTransactionManager manager;
+
+        @TransactionalEventListener
+        void committed(String key) {
+            Workflows.start(() -> desk.getObject().book(key, false));
+            // This joins the completed transaction, so nothing would commit it.
+            new TransactionTemplate(manager)
+                    .executeWithoutResult(
+                            status -> Workflows.start(() -> desk.getObject().book(key + " joined", false)));
+        }
+
+        @Workflow(name = "limited")
+        String limited() {
+            try {
+                return call();
+            } catch (HttpClientErrorException.TooManyRequests rejected) {
+                return rejected.getStatusCode().value() + " "
+                        + rejected.getResponseHeaders().getFirst("retry-after") + " "
+                        + rejected.getResponseBodyAsString() + " " + MDC.get("workflow");
+            }
+        }
+
+        @Step
+        String call() {
+            HttpHeaders headers = new HttpHeaders();
+            headers.add("Retry-After", "7");
+            throw HttpClientErrorException.create(
+                    HttpStatus.TOO_MANY_REQUESTS,
+                    "Too Many Requests",
+                    HttpHeaders.readOnlyHttpHeaders(headers),
+                    "slow".getBytes(StandardCharsets.UTF_8),
+                    StandardCharsets.UTF_8);
+        }
+
+        @Workflow(name = "broken")
+        @Step
+        void broken(@Key String key) {
+            throw new IllegalStateException("no address for " + MDC.get("workflowKey"));
         }
     }
 
@@ -260,6 +317,50 @@ class WorkflowsTest {
                             .await(TIMEOUT))
                     .isEqualTo("booked");
         });
+    }
+
+    @Test
+    void startAfterACommit_commitsByItself() {
+        for (boolean atomic : List.of(false, true)) {
+            application(atomic).run(context -> {
+                Desk desk = context.getBean(Desk.class);
+                TransactionTemplate transaction =
+                        new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+                transaction.executeWithoutResult(status -> {
+                    Rows.insert(context.getBean(JdbcTemplate.class));
+                    context.publishEvent("event");
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            Workflows.start(() -> desk.book("callback", false));
+                        }
+                    });
+                });
+                for (String key : List.of("event", "event joined", "callback")) {
+                    assertThat(Workflows.find("book", key))
+                            .as("%s, atomic: %s", key, atomic)
+                            .isPresent();
+                    assertThat(Workflows.find("book", key).orElseThrow().await(TIMEOUT))
+                            .isEqualTo("booked");
+                }
+            });
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void exceptions_keepStatusAndHeaders_andAreLoggedWithTheirRun(CapturedOutput log) {
+        application(false)
+                .withPropertyValues("reknit.stores.default.workflows.concurrency=4")
+                .run(context -> {
+                    Listener listener = context.getBean(Listener.class);
+                    assertThat(listener.limited()).isEqualTo("429 7 slow limited");
+                    assertThat(MDC.get("workflow")).isNull();
+                    WorkflowRun run = Workflows.start(() -> listener.broken("ann"));
+                    assertThatThrownBy(() -> run.await(TIMEOUT)).hasMessage("no address for ann");
+                });
+        assertThat(log)
+                .contains("WORKFLOW_FAILED", "IllegalStateException: no address for ann", "Listener.reknit$broken(");
     }
 
     @Test

@@ -4,9 +4,9 @@ package dev.reknit.workflow;
 public enum RunState {
     /** The body is executing, or will resume after a crash. */
     RUNNING,
-    /** The run waits for its start, the end of a sleep or its next attempt. */
+    /** The run waits for its start, a message, the end of a sleep or its next attempt. */
     WAITING,
-    /** The run needs an operator. Nothing executes, and nothing is compensated. */
+    /** The run needs an operator or other code. Nothing executes, and nothing is compensated. */
     BLOCKED,
     /** Steps are being compensated. */
     UNDOING,

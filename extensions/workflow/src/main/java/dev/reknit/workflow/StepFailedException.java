@@ -2,7 +2,7 @@ package dev.reknit.workflow;
 
 import org.jspecify.annotations.Nullable;
 
-/** Replaces an exception that cannot be rebuilt from its record, both in the first execution and in each replay. */
+/** Replaces an exception whose state cannot be recorded, both in the first execution and in each replay. */
 public final class StepFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -12,6 +12,12 @@ public final class StepFailedException extends RuntimeException {
     public StepFailedException(String exceptionClass, @Nullable String message, @Nullable Throwable cause) {
         super(exceptionClass + ": " + message, cause);
         this.exceptionClass = exceptionClass;
+    }
+
+    /** Creates one whose message also says why the state of the original cannot be recorded. */
+    public StepFailedException(
+            String exceptionClass, @Nullable String message, String problem, @Nullable Throwable cause) {
+        this(exceptionClass, message + " [its state cannot be recorded: " + problem + "]", cause);
     }
 
     /** Returns the class name of the original exception. */

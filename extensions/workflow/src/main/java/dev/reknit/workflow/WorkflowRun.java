@@ -14,7 +14,7 @@ public interface WorkflowRun {
     /** Returns the current state. */
     RunState state();
 
-    /** Returns why the run is blocked, failed or cancelled; otherwise an empty string. */
+    /** Returns why the run is blocked, failed or cancelled, with the exception's message; otherwise an empty string. */
     String reason();
 
     /**
@@ -27,4 +27,31 @@ public interface WorkflowRun {
 
     /** Requests cancellation: the current step finishes, and then all steps are compensated. */
     void cancel();
+
+    /**
+     * Resumes the run now. It skips a retry delay, but not a sleep or a wait for a message.
+     *
+     * @throws IllegalStateException unless it is waiting, blocked, or has failed without compensating a step
+     */
+    default void retry() {
+        throw new UnsupportedOperationException("retry");
+    }
+
+    /**
+     * Ends the run without compensation. Its key stays in use.
+     *
+     * @throws IllegalStateException if it has ended
+     */
+    default void abandon() {
+        throw new UnsupportedOperationException("abandon");
+    }
+
+    /**
+     * Deletes the run with its records and messages, which frees its key.
+     *
+     * @throws IllegalStateException unless it has ended
+     */
+    default void delete() {
+        throw new UnsupportedOperationException("delete");
+    }
 }

@@ -4,8 +4,9 @@ import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Registration;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 
-/** Serves, starts and finds runs of {@link dev.reknit.Workflow} methods. Thread-safe. */
+/** Serves, starts, finds and messages runs of {@link dev.reknit.Workflow} methods. Thread-safe. */
 public final class Workflows {
     private Workflows() {}
 
@@ -34,7 +35,10 @@ public final class Workflows {
         return registration;
     }
 
-    /** Records a run, which executes in the background. In a transaction, the run exists only if that commits. */
+    /**
+     * Records a run, which executes in the background. In a transaction, the run exists only if that commits. If the
+     * key is in use, it returns that run. It replaces a cancelled run, after waiting up to 10 seconds for its end.
+     */
     public static WorkflowRun start(Call call) {
         return Engines.start(call);
     }
@@ -42,6 +46,51 @@ public final class Workflows {
     /** Waits in a workflow's body. The due time survives restarts. */
     public static void sleep(Duration duration) {
         Engines.sleep(duration);
+    }
+
+    /**
+     * Waits in a workflow's body for the next message with a name. Each message is received once, in the order of
+     * sending. The timeout survives restarts, and a message that is sent after it has expired is left for the next call.
+     *
+     * @param type of the payload; a message of another type blocks the run
+     * @return the payload; empty after the timeout
+     */
+    public static <T> Optional<T> receive(String name, Class<T> type, Duration timeout) {
+        return Engines.receive(name, type, timeout);
+    }
+
+    /**
+     * Sends a message to the run of a served workflow. It is durable on return, or commits with the surrounding
+     * transaction. If the run does not exist yet, the message waits for it as long as {@link dev.reknit.Workflow#keep}.
+     *
+     * @param payload a value of any type that a step can return
+     */
+    public static Delivery send(String workflow, Object key, String name, Object payload) {
+        return Engines.send(workflow, key, name, payload, UUID.randomUUID().toString());
+    }
+
+    /**
+     * Sends a message unless the run has already been sent one with the same name and id.
+     *
+     * @param id such as the id of a webhook's event, or {@link #stepKey}
+     * @see #send(String, Object, String, Object)
+     */
+    public static Delivery send(String workflow, Object key, String name, Object payload, String id) {
+        return Engines.send(workflow, key, name, payload, id);
+    }
+
+    /**
+     * Returns whether the current step should stop early: its run was cancelled or abandoned, or another process has
+     * taken it over. It reads the store at most five times a second. It is false in an undo method unless the run is
+     * lost, and outside of a run.
+     */
+    public static boolean isCancelled() {
+        return Engines.isCancelled();
+    }
+
+    /** Selects all runs, to narrow them down, list them or change them in bulk. */
+    public static RunSelection runs() {
+        return Engines.runs();
     }
 
     /** Returns the idempotency key of the current step: the same in each attempt and process, and in its undo method. */

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills processes whose runs are in a folder. */
+@Tag("integration")
 class FolderKillTest extends KillSuite {
     private static final String ENGINE = "dev.reknit.workflow.internal.";
 
@@ -32,12 +35,21 @@ class FolderKillTest extends KillSuite {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+    void seededDefect_forgottenMessage() throws Exception {
+        seedDefect(ENGINE + "Waits", "received.add(new UUID(id.getLong(), id.getLong()));", "");
+        assertThatThrownBy(this::killAtEachRecordOfAReceiver_losesAndRepeatsNoMessage)
+                .hasMessageContaining("messages of");
+    }
+
+    @Test
     void seededDefect_noFencing() throws Exception {
         seedDefect(ENGINE + "FolderRunStore", "throw new FencedException(run);", "");
         assertThatThrownBy(this::ownerOfAnAbandonedRun_commitsNothing).hasMessageStartingWith("[balance of");
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void seededDefect_recordBeforeTheEffect() throws Exception {
         seedDefect(
                 ENGINE + "StepCall",
@@ -48,6 +60,7 @@ class FolderKillTest extends KillSuite {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void seededDefect_skippedCompensationAfterARestart() throws Exception {
         seedDefect(
                 ENGINE + "StepCall", "execution.undos.push(", "if (execution.run.epoch() == 1) execution.undos.push(");

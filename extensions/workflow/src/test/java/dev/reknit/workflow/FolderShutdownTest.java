@@ -7,12 +7,14 @@ import dev.reknit.workflow.internal.StoredRun;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** SIGTERM reaches a process whose runs are in a folder. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "It has no SIGTERM")
+@Tag("integration")
 class FolderShutdownTest extends FolderFixture {
     @Test
     void sigterm_recordsTheStepInProgress_andBeginsNothingElse() throws Exception {

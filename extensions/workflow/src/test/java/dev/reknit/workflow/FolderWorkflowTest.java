@@ -101,7 +101,7 @@ class FolderWorkflowTest extends WorkflowSuite {
         };
         assertThatThrownBy(this::run).isInstanceOf(LinkageError.class);
         Workflows.find("script", "k").orElseThrow().cancel();
-        crash(2, true, this::run);
+        crash(3, true, this::run);
         assertThatThrownBy(this::run).hasMessageContaining("was cancelled");
         assertThat(script.calls).containsExactly("pay a", "refund paid a");
     }

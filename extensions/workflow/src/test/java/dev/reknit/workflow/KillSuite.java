@@ -145,6 +145,34 @@ public abstract class KillSuite {
         assertThat(node.ask("starts committed")).isEqualTo("1");
     }
 
+    /** The records are: start, two messages with their steps, timeout and end. */
+    @Test
+    public void killAtEachRecordOfAReceiver_losesAndRepeatsNoMessage() throws Exception {
+        List<String> points = IntStream.range(0, 14)
+                .mapToObj(i -> (i % 2 == 0 ? "before" : "after") + i / 2)
+                .toList();
+        NodeProcess first = launch();
+        for (String point : points) {
+            assertThat(List.of(first.ask("send " + point + " 1"), first.ask("send " + point + " 10")))
+                    .containsOnly("ACCEPTED");
+            first.send("stop " + point + " " + point, "collect " + point);
+        }
+        first.send("stop waiting after1", "collect waiting", "stop open uncommitted", "send open 100");
+        first.await("stopped", points.size() + 2);
+        assertThat(first.ask("send waiting 1")).isEqualTo("ACCEPTED");
+
+        NodeProcess second = replace(first);
+        second.send("resume");
+        for (String key :
+                Stream.concat(points.stream(), Stream.of("waiting", "open")).toList()) {
+            assertThat(second.ask("send " + key + " 1")).isEqualTo(key.equals("open") ? "ACCEPTED" : "DUPLICATE");
+            second.ask("send " + key + " 10");
+            assertThat(second.ask("collect " + key)).as("messages of %s", key).isEqualTo("1 10 0");
+            assertThat(second.ask("balance " + key)).as("balance of %s", key).isEqualTo("11");
+            assertRows(key, List.of(1L, 10L));
+        }
+    }
+
     /** Each process dies in the first run, before the others have made progress. */
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")

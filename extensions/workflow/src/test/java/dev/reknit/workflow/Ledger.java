@@ -7,6 +7,7 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
+import java.util.function.Supplier;
 
 /** A durable object that also has a workflow. */
 @Checkpointed
@@ -46,6 +47,13 @@ class Ledger {
     @Atomic
     void withdrawAfter(long amount, Runnable more) {
         cents -= amount;
+    }
+
+    @Step
+    @Atomic
+    Object depositFor(Supplier<Object> result) {
+        cents++;
+        return result.get();
     }
 
     @Checkpointed

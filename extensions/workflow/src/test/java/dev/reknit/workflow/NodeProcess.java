@@ -18,7 +18,8 @@ public final class NodeProcess {
     private final List<String> output = new CopyOnWriteArrayList<>();
     private final Thread reader;
 
-    NodeProcess(String classPath, List<String> arguments) throws IOException {
+    /** Starts a JVM with options, a main class and its arguments. */
+    public NodeProcess(String classPath, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",

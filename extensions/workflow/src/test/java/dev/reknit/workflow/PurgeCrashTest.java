@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A crash at any journal record of a purge leaves each run complete or absent. */
+@Tag("integration")
 class PurgeCrashTest extends FolderFixture {
     private static final List<String> KEYS = List.of("a", "b", "q");
 

@@ -3,13 +3,25 @@ package dev.reknit.workflow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.net.URISyntaxException;
+import java.nio.file.NoSuchFileException;
+import java.sql.BatchUpdateException;
+import java.sql.SQLException;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The weaver's warning about a catch that would miss relies on these rules. */
+/** An exception keeps its state, or is replaced. The weaver's warning about a catch that would miss relies on it. */
 @SuppressWarnings("serial")
 class RebuiltFailuresTest extends FolderFixture {
+    private final AtomicInteger keys = new AtomicInteger();
+
     static final class Opaque extends Exception {
         final Thread thread;
 
@@ -21,29 +33,106 @@ class RebuiltFailuresTest extends FolderFixture {
 
     static final class Tolerant extends Exception {
         Tolerant(Thread thread) {
-            super(thread == null ? "" : thread.getName());
+            super(thread.getName());
         }
     }
 
     static final class Saved extends Exception {
-        final List<String> items;
+        final Desk.Approval approval;
+        final Map<String, List<String>> headers = Map.of("Retry-After", List.of("5"));
 
-        Saved(List<String> items) {
-            super(items.get(0));
-            this.items = items;
+        Saved(Desk.Approval approval) {
+            super(approval.by());
+            this.approval = approval;
+        }
+    }
+
+    static final class Forgetful extends Exception {
+        final transient String text = String.valueOf(1);
+
+        @Override
+        public String getMessage() {
+            return text;
+        }
+    }
+
+    static final class SelfReading implements Serializable {
+        private void readObject(ObjectInputStream in) {
+            throw new AssertionError("stored bytes have run this code");
+        }
+    }
+
+    static final class Holding extends Exception {
+        final Object value;
+
+        Holding(Object value) {
+            this.value = value;
+        }
+    }
+
+    @BeforeEach
+    void openStore() {
+        open("store");
+    }
+
+    /** Returns the exception that a body sees. */
+    private Throwable recorded(Exception failure) throws Exception {
+        AtomicReference<Throwable> seen = new AtomicReference<>();
+        script.code = () -> seen.getAndSet(catchThrowable(() -> script.act(() -> {
+            throw failure;
+        })));
+        script.run("k" + keys.incrementAndGet(), 1);
+        assertThat(seen.get()).isNotSameAs(failure);
+        return seen.get();
+    }
+
+    @Test
+    void exception_keepsClassStateAndStackTrace_whateverItsConstructors() throws Exception {
+        SQLException batch = new BatchUpdateException("batch", "23505", 7, new int[] {1, -3});
+        batch.setNextException(new SQLException("next", "40001"));
+        for (Exception each : List.of(
+                batch,
+                new NoSuchFileException("from", "to", "reason"),
+                new URISyntaxException("a b", "space", 1),
+                new Tolerant(Thread.currentThread()),
+                new Saved(new Desk.Approval("ann", 5)))) {
+            Throwable seen = recorded(each);
+            assertThat(seen).hasSameClassAs(each).hasMessage(each.getMessage());
+            assertThat(seen.getStackTrace()).isEqualTo(each.getStackTrace());
+        }
+        BatchUpdateException seen = (BatchUpdateException) recorded(batch);
+        assertThat(seen.getUpdateCounts()).containsExactly(1, -3);
+        assertThat(seen.getNextException().getSQLState()).isEqualTo("40001");
+        Saved saved = (Saved) recorded(new Saved(new Desk.Approval("ann", 5)));
+        assertThat(saved.approval).isEqualTo(new Desk.Approval("ann", 5));
+        assertThat(saved.headers).containsKey("Retry-After");
+    }
+
+    @Test
+    void exceptionThatWouldLoseState_isReplacedByOneThatSaysSo() throws Exception {
+        assertThat(recorded(new Opaque(Thread.currentThread())))
+                .isInstanceOf(StepFailedException.class)
+                .hasMessageContainingAll("Opaque", "cannot be recorded: it holds a java.lang.Thread");
+        for (Exception each :
+                List.of(new Forgetful(), new Holding(new byte[1 << 20]), new IOException("x".repeat(1 << 20)))) {
+            assertThat(recorded(each))
+                    .isInstanceOf(StepFailedException.class)
+                    .hasMessageContaining("cannot be recorded");
         }
     }
 
     @Test
-    void exception_keepsItsClassUnlessItsConstructorNeedsAnUnsaveableValue() throws Exception {
-        open("store");
-        Thread thread = Thread.currentThread();
-        script.code = () -> Stream.of(new Opaque(thread), new Tolerant(thread), new Saved(List.of("a")))
-                .map(each -> catchThrowable(() -> script.act(() -> {
-                    throw each;
-                })))
-                .map(each -> each.getClass().getSimpleName())
-                .toList();
-        assertThat(run()).isEqualTo(List.of("StepFailedException", "Tolerant", "Saved"));
+    void causeThatWouldLoseState_isReplacedAlone() throws Exception {
+        Exception root = new SQLException("root", "08006");
+        Exception opaque = new Opaque(Thread.currentThread());
+        opaque.initCause(root);
+        Throwable seen = recorded(new IOException("outer", opaque));
+        assertThat(seen).isInstanceOf(IOException.class).cause().isInstanceOf(StepFailedException.class);
+        assertThat(((SQLException) seen.getCause().getCause()).getSQLState()).isEqualTo("08006");
+    }
+
+    @Test
+    void classThatReadsItself_isNeverDeserialized() throws Exception {
+        assertThat(recorded(new Holding(new SelfReading()))).isInstanceOfAny(StepFailedException.class, Holding.class);
     }
 }

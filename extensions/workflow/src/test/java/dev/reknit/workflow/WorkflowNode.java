@@ -12,6 +12,7 @@ import dev.reknit.workflow.internal.Registration;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +75,14 @@ public final class WorkflowNode {
                         reach(key, "uncommitted");
                         return "started";
                     });
+                case "collect" -> collect(key);
+                case "send" ->
+                    Script.atomically(() -> {
+                        Delivery delivery =
+                                Workflows.send("collect", key, "cents", Long.valueOf(words.get(2)), words.get(2));
+                        reach(key, "uncommitted");
+                        return delivery;
+                    });
                 case "starts" ->
                     Checkpoints.get(Account.class, "started " + key).cents();
                 case "await" ->
@@ -105,6 +114,17 @@ public final class WorkflowNode {
         } finally {
             print("left", key);
         }
+    }
+
+    /** Books two messages, and returns them with a third if there is one. */
+    @Workflow(name = "collect")
+    String collect(@Key String key) {
+        long first = Workflows.receive("cents", long.class, Duration.ofDays(1)).orElseThrow();
+        reserve(key, first);
+        long second = Workflows.receive("cents", long.class, Duration.ofDays(1)).orElseThrow();
+        reserve(key, second);
+        return first + " " + second + " "
+                + Workflows.receive("cents", long.class, Duration.ZERO).orElse(0L);
     }
 
     @Step(undo = "release")

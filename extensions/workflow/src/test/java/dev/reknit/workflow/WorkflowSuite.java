@@ -355,7 +355,7 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void unsaveableOrOversizedResult_blocksWithoutRepeatingTheStep() {
+    public void unsaveableOrOversizedResult_blocks_andIsCompensatedIfCancelled() {
         for (Object result : List.of(Stream.of(1), new byte[2 << 20])) {
             script.calls.clear();
             script.code = () -> script.act(() -> result);
@@ -364,7 +364,7 @@ public abstract class WorkflowSuite extends StoreFixture {
             assertThatThrownBy(this::run).hasMessageContaining("result of act cannot be saved");
             cancel();
             assertThatThrownBy(this::run).hasMessageContaining("was cancelled");
-            assertThat(script.calls).containsExactly("act", "revert unknown");
+            assertThat(script.calls).containsExactly("act", "act", "revert unknown");
             store.delete(store.find("script", "k"));
         }
     }

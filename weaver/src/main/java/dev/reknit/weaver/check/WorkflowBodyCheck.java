@@ -24,6 +24,8 @@ final class WorkflowBodyCheck {
     /** The engine frees the thread only for longer waits. */
     private static final int MAX_THREAD_WAIT_SECONDS = 10;
 
+    private static final Set<String> WAITS = Set.of("sleep", "receive");
+
     private static final Pattern MUTATORS =
             Pattern.compile("(add|put|remove|retain|replace|offer|poll|compute|set|getAnd|increment|decrement).*"
                     + "|clear|push|pop|merge|sort|append|insert|.*And[GS]et");
@@ -65,8 +67,8 @@ final class WorkflowBodyCheck {
                 each -> each.equals(member) ? new HandledCalls(null, handled) : null);
         for (Access each : body) {
             String name = each.use.name();
-            boolean sleeps = each.use.owner().equals(WorkflowCalls.WORKFLOWS) && name.equals("sleep");
-            if ((sleeps
+            boolean waits = each.use.owner().equals(WorkflowCalls.WORKFLOWS) && WAITS.contains(name);
+            if ((waits
                             || calls.step(each)
                                     .filter(WorkflowBodyCheck::hasLongDelay)
                                     .isPresent())
@@ -76,7 +78,7 @@ final class WorkflowBodyCheck {
                 problems.warning(
                         WeaveCode.ATTRIBUTE_INEFFECTIVE,
                         subject,
-                        "keeps its thread during " + (sleeps ? "Workflows.sleep" : "the retry delays of " + name)
+                        "keeps its thread during " + (waits ? "Workflows." + name : "the retry delays of " + name)
                                 + "; call it in the method itself, outside of lambdas, try-finally,"
                                 + " catch (Throwable), resources and monitors");
             }

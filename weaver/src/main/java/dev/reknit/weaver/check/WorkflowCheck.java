@@ -7,6 +7,7 @@ import java.util.List;
 
 /** Checks {@link dev.reknit.Workflow}. */
 final class WorkflowCheck implements Check {
+    private static final int MAX_CONCURRENCY = 10_000;
     private static final List<String> POLICIES = List.of(
             "Atomic",
             "BackedUp",
@@ -30,9 +31,15 @@ final class WorkflowCheck implements Check {
         if (version < 1) {
             problems.error(subject, "version", version, "1 or more", "is out of range");
         }
-        String keep = subject.annotation().text("keep");
-        if (!isRetention(keep)) {
-            problems.error(subject, "keep", keep, "a duration of 1s or more, such as 24h", "is out of range");
+        for (String attribute : List.of("keep", "keepFailed")) {
+            String keep = subject.annotation().text(attribute);
+            if (!isRetention(keep)) {
+                problems.error(subject, attribute, keep, "a duration of 1s or more, such as 24h", "is out of range");
+            }
+        }
+        long concurrency = subject.annotation().number("concurrency");
+        if (concurrency < 0 || concurrency > MAX_CONCURRENCY) {
+            problems.error(subject, "concurrency", concurrency, "0 to " + MAX_CONCURRENCY, "is out of range");
         }
         if (method.keys().size() > 1) {
             problems.error(subject, "has several @Key parameters; keep one");

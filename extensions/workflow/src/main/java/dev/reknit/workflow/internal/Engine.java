@@ -1,9 +1,13 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.Workflow;
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.internal.LoggedFailure;
 import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.SystemTime;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,25 +23,24 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The background work for one store: claims due runs for a bounded pool, and purges expired ones. Thread-safe. */
+/** The background work for one store: claims due runs for the {@link Workers} of each workflow, and runs the {@link Upkeep}. Thread-safe. */
 final class Engine {
     static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private static final int PURGE_BATCH = 500;
-    private static final long UPKEEP_MILLIS = 10_000;
     private static final long REFRESH_MILLIS_PER_RUN = 10;
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     final Environment environment;
     final RunStore store;
+    final WorkflowSettings settings;
     final Map<String, Served> served = new ConcurrentHashMap<>();
     final Set<Operation> warned = ConcurrentHashMap.newKeySet();
     private final String name;
-    private final Monitoring monitoring;
+    private final Upkeep upkeep;
 
     private final Semaphore wakeups = new Semaphore(0);
     private final Semaphore upkeepWakeups = new Semaphore(0);
-    private final Workers workers;
+    private final Map<String, Workers> workers = new ConcurrentHashMap<>();
     private final List<Thread> pollers;
 
     /** The {@linkplain StoredRun#isSuspect suspect} run that is executing. A crash counts against no second one. */
@@ -52,20 +55,20 @@ final class Engine {
     private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
-    private long nextUpkeep;
+    private long lastPoll = System.nanoTime();
 
-    Engine(String name, RunStore store, Environment environment) {
+    Engine(String name, RunStore store, WorkflowSettings settings, Environment environment) {
         this.name = name;
         this.store = store;
         this.environment = environment;
-        monitoring = new Monitoring(name, store, environment);
-        workers = new Workers(task -> thread("worker", task), this::wake);
+        this.settings = settings;
+        upkeep = new Upkeep(this, new Monitoring(name, store, environment), upkeepWakeups::release);
         atExit = environment == Environment.system()
                 ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
                 : null;
         pollers = List.of(
                 thread("poller", () -> poll(wakeups, this::dispatch)),
-                thread("upkeep", () -> poll(upkeepWakeups, this::upkeep)));
+                thread("upkeep", () -> poll(upkeepWakeups, upkeep::run)));
         pollers.forEach(Thread::start);
     }
 
@@ -92,15 +95,68 @@ final class Engine {
         }
     }
 
+    /** Adds a version of a workflow. All versions share their threads, and the newest sets the limit. */
+    void add(Served version) {
+        String workflow = version.operation.name();
+        Workers pool =
+                workers.computeIfAbsent(workflow, any -> new Workers(task -> thread("worker", task), wakeups::release));
+        served.put(version.operation.versionedName(), version);
+        int limit = served.values().stream()
+                .filter(each -> each.operation.name().equals(workflow))
+                .map(each -> each.operation.workflow())
+                .max(Comparator.comparingInt(Workflow::version))
+                .map(Workflow::concurrency)
+                .orElse(0);
+        pool.limit(limit > 0 ? limit : settings.concurrency(), limit > 0);
+        upkeep.expectMoreWorkflows();
+    }
+
+    /**
+     * Claims for each workflow that may have a backlog on its own, so that its older runs hide no others. The rest share
+     * one claim in each poll interval.
+     */
     private void dispatch() {
         unreleased.forEach(this::release);
-        Map<String, Served> ready = new HashMap<>(served);
-        ready.values().removeIf(each -> !each.resumed || each.isStopping());
-        if (!ready.isEmpty()) {
-            workers.fill(free -> store.claim(ready.keySet(), free, suspect.get() == null).stream()
-                    .map(run -> task(run, Objects.requireNonNull(ready.get(run.workflow()))))
-                    .toList());
+        Map<Workers, Map<String, Served>> ready = new HashMap<>();
+        served.forEach((version, each) -> {
+            if (each.isClaiming()) {
+                ready.computeIfAbsent(workersOf(each), any -> new HashMap<>()).put(version, each);
+            }
+        });
+        boolean polls = System.nanoTime() - lastPoll >= POLL_NANOS;
+        Map<String, Served> idle = new HashMap<>();
+        ready.forEach((pool, versions) -> {
+            int free = pool.free();
+            if (free == 0) {
+                pool.wanted.set(true);
+            } else if (pool.wanted.getAndSet(false)) {
+                claim(versions, free);
+            } else {
+                idle.putAll(versions);
+            }
+        });
+        if (polls) {
+            lastPoll = System.nanoTime();
+            idle.values().stream()
+                    .mapToInt(each -> workersOf(each).free())
+                    .min()
+                    .ifPresent(free -> claim(idle, free));
         }
+    }
+
+    private void claim(Map<String, Served> versions, int limit) {
+        List<StoredRun> runs = limit == 0 ? List.of() : store.claim(versions.keySet(), limit, suspect.get() == null);
+        for (StoredRun run : runs) {
+            Served workflow = Objects.requireNonNull(versions.get(run.workflow()));
+            workersOf(workflow).execute(task(run, workflow));
+        }
+        if (runs.size() == limit) { // More may be due.
+            versions.values().forEach(each -> wake(each.operation.name()));
+        }
+    }
+
+    private Workers workersOf(Served workflow) {
+        return Objects.requireNonNull(workers.get(workflow.operation.name()));
     }
 
     private Runnable task(StoredRun run, Served workflow) {
@@ -124,25 +180,28 @@ final class Engine {
 
     /** Returns how often a run that waits on its thread reads its state, so that many of them put little load on the store. */
     long refreshMillis() {
-        return Math.max(TimeUnit.NANOSECONDS.toMillis(POLL_NANOS), REFRESH_MILLIS_PER_RUN * workers.waiting());
+        return Math.max(
+                TimeUnit.NANOSECONDS.toMillis(POLL_NANOS),
+                REFRESH_MILLIS_PER_RUN
+                        * workers.values().stream().mapToInt(Workers::waiting).sum());
     }
 
-    /** Has its own thread, because counting reads all retained runs. */
-    private void upkeep() {
-        long now = store.now();
-        if (now < nextUpkeep || served.isEmpty()) {
-            return;
-        }
-        if (store.purge(PURGE_BATCH) < PURGE_BATCH) {
-            monitoring.refresh(nextUpkeep == 0 ? any -> true : served::containsKey);
-            nextUpkeep = now + UPKEEP_MILLIS;
-        } else {
-            upkeepWakeups.release();
+    /** Claims the due runs of a workflow now, or as soon as it has a free slot. */
+    void wake(String workflow) {
+        Workers pool = workers.get(workflow);
+        if (pool != null) {
+            pool.wanted.set(true);
+            wakeups.release();
         }
     }
 
-    void wake() {
-        wakeups.release();
+    void wakeAll() {
+        workers.keySet().forEach(this::wake);
+    }
+
+    void messageSent(String workflow) {
+        upkeepWakeups.release();
+        wake(workflow);
     }
 
     /** Gives a run up, now or once the store is back. Returns false if it has ended or has another owner. */
@@ -170,6 +229,11 @@ final class Engine {
 
     void releaseLater(StoredRun run, Halt halt) {
         unreleased.put(run, halt);
+    }
+
+    /** Publishes an event with an exception, which the log prints with its stack trace. */
+    void publish(Event event, @Nullable Throwable failure) {
+        new LoggedFailure(event, failure).during(() -> environment.publish(event, failure));
     }
 
     void report(Throwable failure) {
@@ -206,7 +270,7 @@ final class Engine {
     /** Stops serving some workflows, and waits for their steps in progress. */
     static void drain(List<Served> workflows) {
         workflows.forEach(each -> each.closed = true);
-        awaitShutdown(() -> workflows.stream().allMatch(each -> each.executions.get() == 0));
+        awaitShutdown(() -> workflows.stream().allMatch(each -> each.executions.isEmpty()));
         workflows.forEach(each -> each.engine.served.values().remove(each));
     }
 
@@ -225,18 +289,18 @@ final class Engine {
 
     void close() {
         closed = true;
-        wake();
+        wakeups.release();
         upkeepWakeups.release();
         List<Served> all = List.copyOf(served.values());
         all.forEach(each -> each.closed = true);
         awaitShutdown(() -> pollers.stream().noneMatch(Thread::isAlive)
-                && workers.isIdle()
-                && all.stream().allMatch(each -> each.executions.get() == 0));
+                && workers.values().stream().allMatch(Workers::isIdle)
+                && all.stream().allMatch(each -> each.executions.isEmpty()));
         if (atExit != null) {
             atExit.remove();
         }
-        workers.shutdown();
-        monitoring.close();
+        workers.values().forEach(Workers::shutdown);
+        upkeep.close();
         store.close();
     }
 }

@@ -9,15 +9,19 @@ import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Deciders;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.Stores;
+import dev.reknit.workflow.Delivery;
+import dev.reknit.workflow.RunSelection;
 import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Engines {
+    private static final int MAX_TOPIC = 200;
+
     /** Collects the run that the argument of {@link #start} begins. */
     private static final ThreadLocal<@Nullable List<WorkflowRun>> STARTED = new ThreadLocal<>();
 
@@ -89,7 +95,7 @@ public final class Engines {
             }
             all.put(operation.versionedName(), other != null ? other : new Served(engine, operation, receiver));
         }
-        all.forEach((name, each) -> each.engine.served.put(name, each));
+        all.values().forEach(each -> each.engine.add(each));
         return new Registration(List.copyOf(all.values()));
     }
 
@@ -109,7 +115,8 @@ public final class Engines {
     private Engine engine(String name, @Nullable ClassLoader loader) {
         Engine engine = engines.get(name);
         if (engine == null) {
-            engine = new Engine(name, open(name, loader), environment);
+            WorkflowSettings settings = WorkflowSettings.of(Stores.of(environment), name, loader);
+            engine = new Engine(name, open(name, loader), settings, environment);
             engines.put(name, engine);
         }
         return engine;
@@ -163,19 +170,22 @@ public final class Engines {
                 throw new RefusedCallException(workflow.name()
                         + " is called in a transaction, which cannot roll back its steps. Use Workflows.start");
             }
-            return served.begin(arguments, true).await(Long.MAX_VALUE, true);
+            return served.begin(arguments, true).await(Long.MAX_VALUE, served.engine.settings.executes());
         }
         if (!started.isEmpty()) {
             throw new RefusedCallException("Workflows.start has already started a run. Call it once for each");
         }
+        checkCanCommit("The start of " + workflow.name());
+        started.add(served.begin(arguments, false));
+        return Failures.zero(workflow.method.getReturnType());
+    }
+
+    private static void checkCanCommit(String subject) {
         if (!inOwnTransaction() && (UndoLog.current() != null || inTransaction())) {
             throw new RefusedCallException(
-                    "The start of " + workflow.name()
+                    subject
                             + " cannot commit with the surrounding call. Use an @Atomic method, or a transaction of an AtomicDataSource");
         }
-        started.add(served.begin(arguments, false));
-        afterTransaction(served.engine::wake);
-        return Failures.zero(workflow.method.getReturnType());
     }
 
     static boolean inTransaction() {
@@ -221,12 +231,55 @@ public final class Engines {
 
     /** Implements {@link Workflows#sleep}. */
     public static void sleep(Duration duration) {
+        waits("sleep").sleep(duration);
+    }
+
+    /** Implements {@link Workflows#receive}. */
+    public static <T> Optional<T> receive(String name, Class<T> type, Duration timeout) {
+        return waits("receive").receive(checkedTopic(name), Objects.requireNonNull(type, "type"), timeout);
+    }
+
+    private static Waits waits(String method) {
         Execution execution = Execution.current();
         if (execution == null) {
-            throw new IllegalStateException(
-                    "Workflows.sleep is called outside of a workflow's body. Call it in a @Workflow method, between steps");
+            throw new IllegalStateException("Workflows." + method
+                    + " is called outside of a workflow's body. Call it in a @Workflow method, between steps");
         }
-        execution.sleep(duration);
+        return execution.waits;
+    }
+
+    /** Implements {@link Workflows#send}. */
+    public static Delivery send(String workflow, Object key, String name, Object payload, String id) {
+        if (inBody()) {
+            throw new RefusedCallException(
+                    "Workflows.send is called by the body of a workflow, so each replay would repeat it. Call it in a step");
+        }
+        Objects.requireNonNull(payload, "The payload is null. Send a value, such as true");
+        Objects.requireNonNull(id, "The id of the message is null. Omit it to send without deduplication");
+        checkCanCommit("The message for " + workflow);
+        return named(workflow).send(Operation.keyText(workflow, key), checkedTopic(name), payload, id);
+    }
+
+    private static String checkedTopic(String name) {
+        if (name.isEmpty() || name.length() > MAX_TOPIC || name.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("The name of a message must have 1 to " + MAX_TOPIC
+                    + " characters, and no control characters. Pass data in the payload");
+        }
+        return name;
+    }
+
+    /** Implements {@link Workflows#isCancelled}. */
+    public static boolean isCancelled() {
+        return StepCall.isCurrentUnwanted();
+    }
+
+    /** Implements {@link Workflows#runs}. */
+    public static RunSelection runs() {
+        List<Engine> engines = List.copyOf(visible().values());
+        if (engines.isEmpty()) {
+            throw new IllegalStateException("No workflow is served, so no store is open. Call Workflows.serve first");
+        }
+        return new Selection(engines, "", null, "", Long.MIN_VALUE);
     }
 
     /** Implements {@link Workflows#stepKey}. */
@@ -236,12 +289,17 @@ public final class Engines {
 
     /** Implements {@link Workflows#find}. */
     public static Optional<WorkflowRun> find(String name, Object key) {
-        Served served = served().filter(each -> each.operation.name().equals(name))
-                .findAny()
-                .orElseThrow(() -> new IllegalArgumentException("No workflow " + name
-                        + " is served. Use its name, by default Class.method, after Workflows.serve"));
+        Served served = named(name);
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
                 .map(run -> new RunHandle(served, run, null));
+    }
+
+    /** Returns the newest version of a workflow. */
+    private static Served named(String name) {
+        return served().filter(each -> each.operation.name().equals(name))
+                .max(Comparator.comparingInt(each -> each.operation.workflow().version()))
+                .orElseThrow(() -> new IllegalArgumentException("No workflow " + name
+                        + " is served. Use its name, by default Class.method, after Workflows.serve"));
     }
 
     static Stream<Served> served() {

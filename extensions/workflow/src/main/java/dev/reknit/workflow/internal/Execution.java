@@ -2,18 +2,18 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.atomic.AtomicUnit;
-import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.workflow.RunState;
-import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
-import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,28 +26,35 @@ final class Execution {
     /** A thousand years, which can be added to any time. */
     static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
 
-    private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
     private static final long STORE_RETRY_MILLIS = 1000;
+    private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
+    private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final int MAX_CLAIMS = 5;
     private static final int MAX_RESUMPTIONS = 10_000;
-    private static final String SLEEP = "Workflows.sleep";
     private static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
 
     final StoredRun run;
     final Deque<Undo> undos = new ArrayDeque<>();
     final Engine engine;
+    final Waits waits;
+
+    /** The step whose attempt is executing. */
+    volatile RunStore.@Nullable SlowStep step;
+
     private final Served served;
     private final Operation workflow;
     private final boolean background;
-    private List<StoredRecord> history = List.of();
-    private byte[] seed = EMPTY;
-    private int index = 1;
+
+    /** The exceptions that steps have thrown into the body. */
+    private final Set<Throwable> delivered = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+    private Replay history = new Replay(List.of());
+    private @Nullable BodyClock clock;
     private int position;
     private boolean entering;
     private boolean undoing;
     private boolean cancelled;
-    private @Nullable Runnable leaveBody;
     private volatile @Nullable Halt halt;
 
     /** A record that the store has failed to write. It is written with the release, so that its step is not repeated. */
@@ -77,6 +84,7 @@ final class Execution {
         engine = served.engine;
         workflow = served.operation;
         cancelled = run.cancelled();
+        waits = new Waits(this, workflow);
     }
 
     /** Returns the execution of this thread; null outside of runs and within steps. */
@@ -93,11 +101,12 @@ final class Execution {
     @Nullable
     Outcome execute(@Nullable StoredRecord start) {
         CURRENT.set(this);
+        Runnable leaveLog = served.logContext.enter(run);
         try {
             if (start != null) {
                 announce(0, true);
             }
-            history = start != null ? List.of(start) : stored(() -> engine.store.history(run));
+            history = new Replay(start != null ? List.of(start) : stored(() -> engine.store.history(run)));
             checkProgress();
             return end(body());
         } catch (Halt stop) {
@@ -105,6 +114,7 @@ final class Execution {
         } catch (Throwable broken) {
             return release(block("it cannot be executed", broken));
         } finally {
+            leaveLog.run();
             CURRENT.remove();
         }
     }
@@ -113,7 +123,7 @@ final class Execution {
     Halt verify(List<StoredRecord> saved) {
         CURRENT.set(this);
         onlyReplays = true;
-        history = saved;
+        history = new Replay(saved);
         try {
             end(body());
             throw new IllegalStateException("a replay has written the end of its run");
@@ -129,9 +139,12 @@ final class Execution {
     private @Nullable Outcome release(Halt stop) {
         leaveBody();
         Throwable cause = stop.getCause();
-        boolean owned = engine.release(run, stop); // A fenced owner may have read the records of its successor.
-        if (owned && stop.state == RunState.BLOCKED) {
-            engine.environment.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), cause);
+        boolean blocked = stop.state == RunState.BLOCKED;
+        boolean isNews = blocked && history.sameBlock(stop.reason) == null;
+        // A fenced owner may have read the records of its successor.
+        boolean owned = engine.release(run, isNews ? withBlockRecord(stop) : stop);
+        if (owned && (isNews || (blocked && isRetried()))) {
+            engine.publish(WorkflowCode.WORKFLOW_BLOCKED.with(run.name(), run.key(), stop.reason), cause);
         }
         if (cause instanceof InterruptedException && !background) {
             Thread.currentThread().interrupt();
@@ -141,6 +154,20 @@ final class Execution {
         }
         return new Outcome(
                 null, cause instanceof Error ? cause : RunHandle.unfinished(run, stop.state, stop.reason, cause));
+    }
+
+    /** Adds the record from which an operator reads the exception. Unlike the run's reason, it is encrypted. */
+    private Halt withBlockRecord(Halt stop) {
+        if (stop.unwritten != null || history.size() == 0) {
+            return stop;
+        }
+        Throwable cause = stop.getCause();
+        StoredRecord record = record(0, Kind.BLOCK, stop.reason, 0, cause, cause == null ? EMPTY : report(cause));
+        return new Halt(stop.state, stop.due, stop.reason, cause, record);
+    }
+
+    private static byte[] report(Throwable failure) {
+        return FailureReport.of(failure, true).encode(null);
     }
 
     private void checkProgress() {
@@ -160,15 +187,20 @@ final class Execution {
     }
 
     private Outcome body() {
-        Object[] start = workflow.values.decodeArray(history.get(0).payload(), 0);
-        seed = (byte[]) start[0];
+        Object[] start;
+        try {
+            start = workflow.values.decodeArray(history.start().payload(), 0);
+        } catch (RuntimeException unreadable) {
+            throw misfit("its arguments cannot be read", unreadable);
+        }
+        clock = new BodyClock(engine.store, history, (byte[]) start[0], start.length < Served.START_PARTS);
         entering = true;
-        enterBody(history.get(0).time());
+        clock.enter(0, history.start().time(), run.epoch() <= 1);
         try {
             return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
         } catch (Throwable failure) {
             if (entering) {
-                throw block("its arguments do not fit " + workflow.method, failure);
+                throw misfit("its arguments do not suit " + workflow.method, failure);
             }
             return new Outcome(null, failure);
         } finally {
@@ -180,10 +212,14 @@ final class Execution {
         Throwable failure = outcome.failure();
         try {
             checkHalt();
+            if (isCancelled()) {
+                recordClock();
+            }
             position++;
             checkCancel(); // First, so that a run that an error blocks can be compensated.
             if (failure != null) {
                 checkOutcome(failure);
+                checkProgrammingError(failure);
             }
         } catch (Halt stop) {
             if (stop.state != RunState.CANCELLED) {
@@ -198,24 +234,37 @@ final class Execution {
             finish(RunState.DONE, "", null, encodeResult(outcome.value()));
             return outcome;
         }
-        undoing = true;
-        if (!undos.isEmpty() && replay(0, "the compensation", null) == null) {
-            append(record(0, Kind.UNDO, "the compensation", 0, failure, EMPTY));
+        if (!undos.isEmpty()) {
+            recordClock();
+            undoing = true;
+            if (replay(0, "the compensation", null) == null) {
+                append(record(0, Kind.UNDO, "the compensation", 0, failure, report(failure)));
+            }
         }
         compensate();
         String reason = failure.getClass().getName();
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, workflow.values));
         if (background) {
-            engine.environment.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
+            engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
         }
         return outcome;
+    }
+
+    /** Blocks if the body has probably met records that other code wrote. A compensation would be irreversible. */
+    private void checkProgrammingError(Throwable failure) {
+        if (history.isResumed()
+                && history.isOver()
+                && !delivered.contains(failure)
+                && ProgrammingErrors.includes(failure, waits.hasTimedOutAt(position - 1))) {
+            throw misfit("its body has thrown after it was resumed", failure);
+        }
     }
 
     private byte[] encodeResult(@Nullable Object value) {
         try {
             return workflow.values.encode(value);
         } catch (RuntimeException unsaveable) {
-            throw block("its result cannot be saved: " + Values.problemOfResult(unsaveable), null);
+            throw misfit("its result cannot be saved: " + Values.problemOfResult(unsaveable), null);
         }
     }
 
@@ -228,13 +277,14 @@ final class Execution {
     }
 
     private void finish(RunState state, String reason, @Nullable Throwable failure, byte[] payload) {
-        if (index < history.size()) {
+        if (!history.isOver()) {
             throw mismatch("its end");
         }
         StoredRecord last = record(0, Kind.END, "", 0, failure, payload);
-        announce(index, false);
+        long keep = state == RunState.FAILED && undos.isEmpty() ? Math.max(run.keep(), served.keepFailed) : run.keep();
+        announce(last.index(), false);
         written(stored(() -> {
-            engine.store.release(run, state, now() + run.keep(), reason, last);
+            engine.store.release(run, state, now() + keep, reason, last);
             return last;
         }));
     }
@@ -246,14 +296,28 @@ final class Execution {
         return first;
     }
 
-    void enterBody(long time) {
-        leaveBody = WorkflowBody.enter(time, seed, position);
+    /** Lets the body continue after a step, which has thrown the exception if there is one. */
+    void continueAfterStep(StoredRecord outcome, @Nullable Throwable failure) {
+        if (failure != null) {
+            delivered.add(failure);
+        }
+        Objects.requireNonNull(clock).enter(position, outcome.time(), false);
+    }
+
+    void continueAfterWait(long end) {
+        Objects.requireNonNull(clock).enter(position, end, true);
     }
 
     private void leaveBody() {
-        if (leaveBody != null) {
-            leaveBody.run();
-            leaveBody = null;
+        if (clock != null) {
+            clock.leave();
+        }
+    }
+
+    private void recordClock() {
+        StoredRecord reading = Objects.requireNonNull(clock).takeRecord();
+        if (reading != null) {
+            append(reading);
         }
     }
 
@@ -271,16 +335,17 @@ final class Execution {
         if (UndoLog.current() != null || Engines.inTransaction()) {
             throw block("it calls a step within a transaction or checkpointed call; begin that inside the step", null);
         }
+        recordClock();
         return undoing ? position : ++position;
     }
 
     /** Consumes the next record, which must belong to the given call; null at the end of the history. */
     @Nullable
     StoredRecord replay(int at, String name, @Nullable Fingerprint arguments) {
-        if (index >= history.size()) {
+        StoredRecord record = history.peek();
+        if (record == null) {
             return null;
         }
-        StoredRecord record = history.get(index);
         boolean cancel = record.kind() == Kind.CANCEL;
         if (record.position() != at || !(cancel || record.name().equals(name))) {
             throw mismatch(name);
@@ -288,91 +353,65 @@ final class Execution {
         if (!cancel && arguments != null && !arguments.matches(record.payload())) {
             throw mismatch(name + " with other arguments");
         }
-        index++;
+        history.advance();
         return record;
     }
 
     private Halt mismatch(String found) {
-        StoredRecord record = history.get(index);
-        return block(
-                "its history has " + record.name() + " at position " + record.position() + ", but the code reaches "
-                        + found + "; restore the old code, and give the new code another version",
+        StoredRecord record = Objects.requireNonNull(history.peek());
+        return misfit(
+                Halt.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches " + found
+                        + "; restore the old code, and give the new code another version",
                 null);
     }
 
     /** Returns whether an earlier execution may have been in the step that comes next. */
     boolean mayHaveBegunStep() {
-        return index == history.size() && run.epoch() > 1;
+        return history.isAtStoredEnd() && run.epoch() > 1;
     }
 
-    boolean skipsDelay() {
-        return run.reason().equals("retry");
+    /** Returns whether an operator has asked for this execution. */
+    boolean isRetried() {
+        return run.reason().equals(Operations.RETRY);
     }
 
-    void sleep(Duration duration) {
-        long millis = Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(duration), FOREVER_MILLIS));
-        nextPosition();
-        StoredRecord record = replay(position, SLEEP, null);
-        if (record == null) {
-            record = append(record(position, Kind.SLEEP, SLEEP, 0, null, bytes(now() + millis)));
-        } else if (record.kind() == Kind.CANCEL) {
-            throw cancel();
-        }
-        long due = ByteBuffer.wrap(record.payload()).getLong();
-        if (index >= history.size()) {
-            await(due, Workflows.class, "sleep");
-        }
-        // Once the sleep is over, the next step may have begun. It handles the cancellation, so that it is undone.
-        if (index < history.size() || now() < due) {
-            checkCancel();
-        }
-        enterBody(due);
+    /** Returns whether the whole history has been replayed. */
+    boolean isLive() {
+        return history.isOver();
     }
 
-    /** Returns when a time has come or the run is cancelled. Halts instead if the wait is long and that is safe. */
-    void await(long due, Class<?> owner, String called) {
-        checkLive();
-        if (!isCancelled() && due - now() > MAX_THREAD_WAIT_MILLIS && (undoing || workflow.canUnwind(owner, called))) {
-            throw halt(undoing ? RunState.UNDOING : RunState.WAITING, due, "", null);
-        }
-        checkOutcome(null);
-        if (!isCancelled() && now() < due) {
-            engine.clearSuspect(run);
-            Workers.Wait wait = Workers.beginWait();
-            try (wait) {
-                sleepUntil(due);
-            }
-            checkOutcome(null);
-            refresh();
-        }
+    /** Returns whether the next record is a further attempt at a position. */
+    boolean continuesAt(int at) {
+        StoredRecord next = history.peek();
+        return next != null && next.position() == at && next.kind() != Kind.CANCEL;
     }
 
-    private void sleepUntil(long due) {
-        long refreshed = now();
-        while (!isCancelled() && now() < due) {
-            if (now() - refreshed >= engine.refreshMillis()) {
-                refresh();
-                refreshed = now();
-                continue;
-            }
-            try {
-                engine.sleep(due - now());
-            } catch (InterruptedException interrupt) {
-                throw suspend(0, interrupt);
-            }
-            checkOutcome(null);
-        }
+    boolean isUndoing() {
+        return undoing;
+    }
+
+    long waitStart() {
+        return Objects.requireNonNull(clock).waitStart();
     }
 
     /** Notices a cancellation, and halts if the run has another owner. */
-    private void refresh() {
-        cancelled = stored(() -> Optional.ofNullable(engine.store.find(run.name(), run.key())))
-                .filter(each -> each.id().equals(run.id()) && each.epoch() == run.epoch())
+    void refresh() {
+        cancelled = stored(this::findOwned)
                 .orElseThrow(() -> suspend(0, new FencedException(run)))
                 .cancelled();
     }
 
-    private void checkLive() {
+    /** Reads whether the current step is no longer wanted. Any thread of the step may call it. */
+    boolean isStepUnwanted() {
+        return findOwned().map(each -> each.cancelled() && !undoing).orElse(true);
+    }
+
+    private Optional<StoredRun> findOwned() {
+        return Optional.ofNullable(engine.store.find(run.name(), run.key()))
+                .filter(each -> each.id().equals(run.id()) && each.epoch() == run.epoch());
+    }
+
+    void checkLive() {
         if (onlyReplays) {
             throw suspend(0, null);
         }
@@ -384,9 +423,8 @@ final class Execution {
 
     /** Cancels the body here if the history says so, or if it has ended and cancellation is requested. */
     void checkCancel() {
-        if (index < history.size()) {
-            if (history.get(index).kind() == Kind.CANCEL && history.get(index).position() == position) {
-                index++;
+        if (!history.isOver()) {
+            if (history.take(Kind.CANCEL, position) != null) {
                 throw cancel();
             }
         } else if (isCancelled()) {
@@ -437,7 +475,7 @@ final class Execution {
     void checkRolledBack(Exception failure, boolean keptInMemory) {
         if (keptInMemory
                 || CommitFailures.isOfStore(failure)
-                || stored(() -> engine.store.history(run)).size() > index) {
+                || stored(() -> engine.store.history(run)).size() > history.size()) {
             engine.report(failure);
             throw suspend(STORE_RETRY_MILLIS, failure);
         }
@@ -445,7 +483,7 @@ final class Execution {
 
     StoredRecord record(int at, Kind kind, String name, int attempt, @Nullable Throwable failure, byte[] payload) {
         return new StoredRecord(
-                index,
+                history.size(),
                 at,
                 kind,
                 name,
@@ -469,7 +507,7 @@ final class Execution {
     }
 
     StoredRecord written(StoredRecord record) {
-        index++;
+        history.appended(record);
         engine.clearSuspect(run);
         announce(record.index(), true);
         return record;
@@ -484,7 +522,7 @@ final class Execution {
         }
     }
 
-    private <T> T stored(Supplier<T> access) {
+    <T> T stored(Supplier<T> access) {
         boolean interrupted = Thread.interrupted();
         try {
             return access.get();
@@ -507,10 +545,6 @@ final class Execution {
         return engine.store.now();
     }
 
-    static byte[] bytes(long time) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(time).array();
-    }
-
     boolean hasHalted() {
         return halt != null;
     }
@@ -522,16 +556,30 @@ final class Execution {
         }
     }
 
-    /** The stored reason names only the class of the cause, whose message may hold application data. */
+    /** Blocks the run until an operator acts. */
     Halt block(String reason, @Nullable Throwable cause) {
-        return halt(
-                RunState.BLOCKED,
-                now(),
-                cause == null ? reason : reason + " (" + cause.getClass().getName() + ")",
-                cause);
+        return halt(RunState.BLOCKED, now(), describe(reason, cause), cause);
     }
 
-    private Halt suspend(long millis, @Nullable Throwable cause) {
+    /** Blocks the run for as long as it has been blocked already, after which this or other code replays it again. */
+    Halt misfit(String problem, @Nullable Throwable cause) {
+        String reason = describe(Halt.MISFIT + problem, cause);
+        StoredRecord first = history.sameBlock(reason);
+        long delay = Math.max(MIN_MISFIT_DELAY_MILLIS, first == null ? 0 : now() - first.time());
+        return halt(RunState.BLOCKED, now() + Math.min(delay, MAX_MISFIT_DELAY_MILLIS), reason, cause);
+    }
+
+    /** The stored reason names only the class of the cause, whose message may hold application data. */
+    private static String describe(String reason, @Nullable Throwable cause) {
+        return (cause == null ? reason : reason + " (" + cause.getClass().getName() + ")").replace('\0', ' ');
+    }
+
+    /** Frees the thread until a time. */
+    Halt park(long due, String reason) {
+        return halt(undoing ? RunState.UNDOING : RunState.WAITING, due, reason, null);
+    }
+
+    Halt suspend(long millis, @Nullable Throwable cause) {
         return halt(undoing ? RunState.UNDOING : RunState.RUNNING, now() + millis, "", cause);
     }
 

@@ -2,64 +2,86 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.workflow.StepFailedException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes exceptions as class, message, cause and fields, and rebuilds them by their constructors. */
+/**
+ * Records exceptions with their state. A payload is a {@link FailureReport}, followed by the {@link SerializedFailure}.
+ * An exception that cannot be restored exactly is replaced by a {@link StepFailedException}, also as a cause.
+ */
 final class Failures {
-    private static final int MAX_CAUSES = 8;
-    private static final int MAX_MESSAGE = 16_384;
+    private static final int MAX_EXCEPTIONS = 32;
 
     private Failures() {}
 
     static byte[] encode(Throwable failure, Values values) {
-        return values.encode(describe(failure, values, MAX_CAUSES));
+        Map<Throwable, Throwable> substitutes = new IdentityHashMap<>();
+        byte[] state;
+        try {
+            state = SerializedFailure.write(failure, substitutes, values);
+        } catch (IOException partly) {
+            state = substitute(failure, substitutes, values);
+        }
+        return FailureReport.of(failure, true).encode(state);
     }
 
-    static Throwable decode(byte[] bytes, int from, Values values) {
-        return rebuild(values.decodeArray(bytes, from), values);
-    }
-
-    private static @Nullable Object[] describe(Throwable failure, Values values, int causes) {
-        Map<String, byte[]> fields = new LinkedHashMap<>();
-        for (Field each : fields(failure.getClass())) {
-            try {
-                byte[] value = values.encode(each.get(failure));
-                if (value.length <= MAX_MESSAGE) {
-                    fields.put(each.getName(), value);
-                }
-            } catch (IllegalAccessException | RuntimeException unsaveable) {
-                // The field is empty in each execution.
+    /** Replaces causes first, so that only the exceptions at fault lose their class. */
+    private static byte[] substitute(Throwable failure, Map<Throwable, Throwable> substitutes, Values values) {
+        substitutes.put(failure, failure);
+        Throwable cause = failure.getCause();
+        for (Throwable each : Stream.concat(Stream.ofNullable(cause), Stream.of(failure.getSuppressed()))
+                .toList()) {
+            if (!substitutes.containsKey(each) && substitutes.size() < MAX_EXCEPTIONS) {
+                substitute(each, substitutes, values);
             }
         }
-        if (failure instanceof java.sql.SQLException sql) {
-            fields.put("SQLState", values.encode(sql.getSQLState()));
-            fields.put("vendorCode", values.encode(sql.getErrorCode()));
+        try {
+            return SerializedFailure.write(failure, substitutes, values);
+        } catch (IOException problem) {
+            for (Throwable kept : Arrays.asList(substitutes.get(cause), null)) {
+                Throwable substitute = new StepFailedException(
+                        failure.getClass().getName(),
+                        FailureReport.message(failure),
+                        String.valueOf(problem.getMessage()),
+                        kept);
+                substitute.setStackTrace(failure.getStackTrace());
+                substitutes.put(failure, substitute);
+                try {
+                    return SerializedFailure.write(substitute, substitutes, values);
+                } catch (IOException alsoWithItsCause) {
+                    problem.addSuppressed(alsoWithItsCause);
+                }
+            }
+            throw new UncheckedIOException(problem);
         }
-        Throwable cause = failure.getCause();
-        return new @Nullable Object[] {
-            failure.getClass().getName(),
-            message(failure),
-            cause == null || causes == 0 ? null : describe(cause, values, causes - 1),
-            fields
-        };
     }
 
-    private static @Nullable String message(Throwable failure) {
-        String message = failure.getMessage();
-        return message == null || message.length() <= MAX_MESSAGE ? message : message.substring(0, MAX_MESSAGE);
+    /**
+     * Restores an exception.
+     *
+     * @throws UncheckedIOException if its classes are missing or have changed incompatibly
+     */
+    static Throwable decode(byte[] bytes, int from, Values values) {
+        Object[] parts = values.decodeArray(bytes, from);
+        if (parts.length <= FailureReport.STATE) {
+            return LegacyFailures.rebuild(parts, values);
+        }
+        try {
+            return SerializedFailure.read((byte[]) parts[FailureReport.STATE], values);
+        } catch (IOException changed) {
+            throw new UncheckedIOException(changed);
+        }
     }
 
     /** Returns the accessible instance fields of a class and its superclasses outside of the JDK. */
@@ -76,78 +98,6 @@ final class Failures {
             }
         }
         return fields;
-    }
-
-    private static Throwable rebuild(Object[] parts, Values values) {
-        String name = (String) parts[0];
-        String message = (String) parts[1];
-        Throwable cause = parts[2] == null ? null : rebuild((Object[]) parts[2], values);
-        if (name.equals(StepFailedException.class.getName())) {
-            String[] original = message.split(": ", 2);
-            return new StepFailedException(original[0], original[1], cause);
-        }
-        Throwable closest = null;
-        try {
-            Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
-            ((Map<?, ?>) parts[3]).forEach((field, bytes) -> fields.put(field, values.decode((byte[]) bytes, 0)));
-            Constructor<?>[] constructors = Class.forName(name, false, values.loader)
-                    .asSubclass(Throwable.class)
-                    .getDeclaredConstructors();
-            Arrays.sort(
-                    constructors,
-                    Comparator.<Constructor<?>>comparingInt(each -> -each.getParameterCount())
-                            .thenComparing(Constructor::toString));
-            for (Constructor<?> each : constructors) {
-                for (boolean messageFirst : new boolean[] {true, false}) {
-                    List<@Nullable Object> candidates = new ArrayList<>(fields.values());
-                    candidates.add(messageFirst ? 0 : candidates.size(), message);
-                    candidates.add(cause);
-                    Throwable made = construct(each, candidates, fields, cause);
-                    if (made != null && Objects.equals(message(made), message)) {
-                        return made;
-                    }
-                    closest = closest == null ? made : closest;
-                }
-            }
-        } catch (ClassNotFoundException | LinkageError | RuntimeException changed) {
-            closest = null;
-        }
-        StepFailedException original = new StepFailedException(name, message, cause);
-        if (closest == null) {
-            return original;
-        }
-        closest.addSuppressed(original); // The class decides which handler runs, so it matters more than the message.
-        return closest;
-    }
-
-    private static @Nullable Throwable construct(
-            Constructor<?> constructor,
-            List<@Nullable Object> candidates,
-            Map<Object, @Nullable Object> fields,
-            @Nullable Throwable cause) {
-        try {
-            constructor.setAccessible(true);
-            Throwable made = (Throwable) constructor.newInstance(Stream.of(constructor.getParameterTypes())
-                    .map(each -> take(each, candidates))
-                    .toArray());
-            for (Field each : fields(made.getClass())) {
-                if (fields.containsKey(each.getName())) {
-                    each.set(made, fields.get(each.getName()));
-                }
-            }
-            return cause != null && made.getCause() == null ? made.initCause(cause) : made;
-        } catch (ReflectiveOperationException | RuntimeException unsuitable) {
-            return null;
-        }
-    }
-
-    private static @Nullable Object take(Class<?> type, List<@Nullable Object> candidates) {
-        for (int i = 0; i < candidates.size(); i++) {
-            if (boxed(type).isInstance(candidates.get(i))) {
-                return candidates.remove(i);
-            }
-        }
-        return zero(type);
     }
 
     static Class<?> boxed(Class<?> type) {

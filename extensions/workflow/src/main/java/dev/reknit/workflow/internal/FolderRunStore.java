@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.durable.Checkpoints;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,8 +45,10 @@ public final class FolderRunStore implements RunStore {
 
     private final UUID session = UUID.randomUUID();
     private final Environment environment = Environment.current();
-    private final StagedStarts starts = new StagedStarts(this::insert);
-    private final List<RunShard> shards = new ArrayList<>();
+    private final FolderInbox inbox = new FolderInbox(this);
+    private final FolderIndex index = new FolderIndex(this);
+    final Staging staging = new Staging(this::insert, inbox::insert);
+    final List<RunShard> shards = new ArrayList<>();
 
     /** Unowned runs by workflow, and the ended ones. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
@@ -77,7 +79,7 @@ public final class FolderRunStore implements RunStore {
         }
     }
 
-    private static String id(String name, String key) {
+    static String id(String name, String key) {
         return name.length() + ":" + name + key;
     }
 
@@ -85,17 +87,17 @@ public final class FolderRunStore implements RunStore {
         return id(run.name(), run.key());
     }
 
-    private RunShard shard(String key) {
+    RunShard shard(String key) {
         return shards.get(Math.floorMod(key.hashCode(), SHARDS));
     }
 
-    private <T> T change(RunShard shard, Function<RunShard, T> work) {
-        starts.insertUpTo(shard.number);
+    <T> T change(RunShard shard, Function<RunShard, T> work) {
+        staging.insertUpTo(shard.number);
         return shard.change(() -> work.apply(shard));
     }
 
     /** In a transaction, another thread reads, because this one would keep the shard locked until the commit. */
-    private <T> T read(RunShard shard, Function<RunShard, T> work) {
+    <T> T read(RunShard shard, Function<RunShard, T> work) {
         if (AtomicUnit.current() == null || InstanceLock.of(shard).isHeldByCurrentThread()) {
             return shard.read(() -> work.apply(shard));
         }
@@ -145,6 +147,18 @@ public final class FolderRunStore implements RunStore {
         return run;
     }
 
+    /** Makes a waiting run due. */
+    void wake(RunShard shard, StoredRun run) {
+        put(
+                shard,
+                changed(run, run.state(), Math.min(run.due(), now()), run.epoch(), run.claims(), run.reason()),
+                false);
+    }
+
+    boolean isOwned(RunShard shard, StoredRun run) {
+        return shard.isOwned(run, session);
+    }
+
     private static StoredRun changed(StoredRun run, RunState state, long due, long epoch, int claims, String reason) {
         return new StoredRun(
                 run.name(),
@@ -181,16 +195,37 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public StoredRun begin(StoredRun run, StoredRecord start) {
+        return stage(new StagingSlot.Start(run, RunShard.Entry.of(start), null));
+    }
+
+    @Override
+    public StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
+        return stage(new StagingSlot.Start(run, RunShard.Entry.of(start), ended));
+    }
+
+    private StoredRun stage(StagingSlot.Start start) {
+        StoredRun run = start.run();
         RunShard shard = shard(run.key());
         String id = id(run);
         Supplier<@Nullable StoredRun> existing =
                 Engines.inOwnTransaction() ? () -> find(run.name(), run.key()) : () -> shard.read(() -> shard.get(id));
-        return starts.start(id, shard.number, new StartSlot.Start(run, RunShard.Entry.of(start)), existing);
+        StoredRun found = staging.start(id, shard.number, start, existing);
+        if (found.cancelled()
+                && !found.state().hasEnded()
+                && InstanceLock.of(shard).isHeldByCurrentThread()) {
+            throw Served.stillCancelling(found); // It cannot end before this transaction does.
+        }
+        return found;
     }
 
-    private void insert(StartSlot.Start start) {
+    private void insert(StagingSlot.Start start) {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
+        StoredRun replaced = start.replaced();
+        if (replaced != null && !remove(shard, replaced, Long.MAX_VALUE) && shard.get(id(run)) != null) {
+            throw new RefusedCallException("The run " + run.key() + " of " + run.name()
+                    + " was retried while another one was started with its key. Repeat the call");
+        }
         shard.append(run.id(), start.entry());
         put(shard, run, run.state() == RunState.RUNNING);
     }
@@ -200,7 +235,9 @@ public final class FolderRunStore implements RunStore {
         return change(shard(run.key()), shard -> {
             StoredRun current = owned(shard, run);
             shard.append(run.id(), RunShard.Entry.of(record));
-            if (current.state() != state || current.claims() != 0) {
+            if (current.state() != state
+                    || current.claims() != 0
+                    || !current.reason().isEmpty()) {
                 put(shard, changed(current, state, current.due(), current.epoch(), 0, ""), true);
             }
             return current.cancelled();
@@ -214,7 +251,9 @@ public final class FolderRunStore implements RunStore {
             if (last != null) {
                 shard.append(run.id(), RunShard.Entry.of(last));
             }
-            long next = state == RunState.WAITING && current.cancelled() ? now() : due;
+            boolean wakes = state == RunState.WAITING
+                    && (current.cancelled() || shard.hasUnreceived(id(run), run.id(), reason));
+            long next = wakes ? now() : due;
             return put(shard, changed(current, state, next, current.epoch(), 0, reason), false);
         });
     }
@@ -285,7 +324,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRun find(String name, String key) {
-        StartSlot.Start staged = starts.find(id(name, key));
+        StagingSlot.Start staged = staging.find(id(name, key));
         if (staged != null) {
             return staged.run();
         }
@@ -295,7 +334,7 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public @Nullable StoredRecord start(StoredRun run) {
-        StartSlot.Start staged = starts.find(id(run));
+        StagingSlot.Start staged = staging.find(id(run));
         return staged != null
                 ? staged.entry().toRecord()
                 : read(shard(run.key()), shard -> Optional.ofNullable(shard.start(run)))
@@ -329,17 +368,19 @@ public final class FolderRunStore implements RunStore {
 
     @Override
     public List<Count> counts() {
-        Map<String, Count> counts = new TreeMap<>();
-        forEach(run -> counts.merge(
-                run.workflow() + run.state(),
-                new Count(run.name(), run.version(), run.state(), 1, run.due()),
-                (sum, one) -> new Count(
-                        sum.name(),
-                        sum.version(),
-                        sum.state(),
-                        sum.runs() + 1,
-                        Math.min(sum.oldestDue(), one.oldestDue()))));
-        return List.copyOf(counts.values());
+        List<RunReader.Run> runs = new ArrayList<>();
+        forEach(run -> runs.add(RunViews.of(run)));
+        return RunViews.count(runs.stream());
+    }
+
+    @Override
+    public Inbox inbox() {
+        return inbox;
+    }
+
+    @Override
+    public Index index() {
+        return index;
     }
 
     @Override

@@ -7,6 +7,12 @@ import org.jspecify.annotations.Nullable;
 final class Halt extends Error {
     private static final long serialVersionUID = 1;
 
+    /** Begins the reason of a run that other code may be able to continue. */
+    static final String MISFIT = "its code does not fit: ";
+
+    /** Begins the reason of a mismatch; in a733de17, without {@link #MISFIT}. */
+    static final String MISMATCH = "its history has ";
+
     final RunState state;
     final long due;
     final String reason;
@@ -19,5 +25,10 @@ final class Halt extends Error {
         this.due = due;
         this.reason = reason;
         this.unwritten = unwritten;
+    }
+
+    /** Returns whether a blocked run is replayed again when it is due. That is safe, because a replay has no effects. */
+    static boolean isRetriedAutomatically(String reason) {
+        return reason.startsWith(MISFIT) || reason.startsWith(MISMATCH);
     }
 }

@@ -10,14 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
 /** The meters and the MXBean of one store's runs. Meters read the counts of the latest refresh. */
 final class Monitoring {
-    private static final long UNSERVED_MILLIS = 60_000;
     private static final MeterType RUNS = new MeterType(
             "ft.workflow.runs",
             MeterType.Kind.GAUGE,
@@ -55,7 +53,8 @@ final class Monitoring {
         }
     }
 
-    void refresh(Predicate<String> isServed) {
+    /** Counts the runs, and updates the meters. */
+    List<RunStore.Count> refresh() {
         counts = store.counts();
         long overdue = 0;
         for (RunStore.Count count : counts) {
@@ -65,17 +64,18 @@ final class Monitoring {
                     count.name(),
                     Integer.toString(count.version()),
                     count.state().name().toLowerCase(Locale.ROOT));
-            long late =
-                    count.state().hasEnded() || count.state() == RunState.BLOCKED ? 0 : store.now() - count.oldestDue();
-            overdue = Math.max(overdue, count.state() == RunState.WAITING ? late : 0);
-            String workflow = count.name() + "#" + count.version();
-            if (late > UNSERVED_MILLIS && !isServed.test(workflow) && reported.add(workflow)) {
-                environment.publish(WorkflowCode.WORKFLOW_UNSERVED.with(count.name(), count.version(), count.runs()));
-            }
+            overdue = Math.max(overdue, count.state() == RunState.WAITING ? store.now() - count.oldestDue() : 0);
         }
         long nanos = TimeUnit.MILLISECONDS.toNanos(overdue);
         meters.gauge(OVERDUE, () -> nanos);
         environment.metrics().show(meters);
+        return counts;
+    }
+
+    void reportUnserved(String workflow, int version, long runs) {
+        if (reported.add(workflow + "#" + version)) {
+            environment.publish(WorkflowCode.WORKFLOW_UNSERVED.with(workflow, version, runs));
+        }
     }
 
     private long current(RunStore.Count of) {

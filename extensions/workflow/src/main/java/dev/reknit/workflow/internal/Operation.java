@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A workflow or step method, with the values of its annotations. Thread-safe. */
@@ -44,6 +45,7 @@ final class Operation {
     private final @Nullable Step step;
     private final int keyIndex;
     private final MethodHandle handle;
+    private final Map<Class<?>, Values> messages = new ConcurrentHashMap<>();
 
     private Operation(Method method) {
         Declared declared = Declared.of(method);
@@ -129,8 +131,13 @@ final class Operation {
         return step == null || step.name().isEmpty() ? method.getName() : step.name();
     }
 
-    long keepMillis() {
-        return Math.min(Durations.parse(workflow().keep(), ChronoUnit.MILLIS, "keep"), Execution.FOREVER_MILLIS);
+    static long retentionMillis(String duration, String attribute) {
+        return Math.min(Durations.parse(duration, ChronoUnit.MILLIS, attribute), Execution.FOREVER_MILLIS);
+    }
+
+    /** Returns the encoding for messages of a type. */
+    Values valuesOf(Class<?> type) {
+        return messages.computeIfAbsent(type, any -> new Values(values.loader, Stream.of(type)));
     }
 
     String key(@Nullable Object[] arguments) {

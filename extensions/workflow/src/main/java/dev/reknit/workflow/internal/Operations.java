@@ -15,7 +15,11 @@ public final class Operations implements WorkflowsMXBean {
     /** The reason with which a run skips its pending retry delay. */
     static final String RETRY = "retry";
 
-    private static final int ALL_RECORDS = Integer.MAX_VALUE;
+    /** The reason of an abandoned run. */
+    static final String ABANDONED = "abandoned without compensation";
+
+    static final int ALL_RECORDS = Integer.MAX_VALUE;
+    private static final int PAGE = 500;
 
     private final RunStore store;
 
@@ -28,7 +32,7 @@ public final class Operations implements WorkflowsMXBean {
     public List<Run> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
         return store.list(name, state, afterName, afterKey, limit).stream()
-                .map(Operations::view)
+                .map(RunViews::of)
                 .toList();
     }
 
@@ -38,35 +42,84 @@ public final class Operations implements WorkflowsMXBean {
         return run == null
                 ? null
                 : new History(
-                        view(run),
-                        store.history(run).stream().map(Operations::view).toList());
+                        RunViews.of(run),
+                        store.index().records(run).stream().map(RunViews::of).toList());
     }
 
-    private static Run view(StoredRun run) {
-        return new Run(
-                run.name(),
-                run.key(),
-                run.version(),
-                run.state(),
-                run.created(),
-                run.due(),
-                run.cancelled(),
-                run.reason());
+    @Override
+    public List<Summary> search(Query query, int limit) {
+        return store.index().search(query, limit).stream()
+                .map(RunViews::summary)
+                .toList();
     }
 
-    private static Entry view(StoredRecord record) {
-        return new Entry(
-                record.position(),
-                record.kind().name(),
-                record.name(),
-                record.time(),
-                record.attempt(),
-                record.error());
+    @Override
+    public @Nullable Report report(String name, String key) {
+        RunStore.Row row = store.index().find(name, key);
+        return row == null ? null : describe(row, store.index().records(row.run()));
+    }
+
+    /** Describes a run, with the exceptions in the given records. */
+    public static Report describe(RunStore.Row row, List<StoredRecord> records) {
+        return new Report(
+                RunViews.summary(row), records.stream().map(RunViews::detail).toList());
+    }
+
+    @Override
+    public List<RunStore.Count> counts() {
+        return store.counts();
+    }
+
+    @Override
+    public Changes applyToAll(Action action, Query query) {
+        long changed = 0;
+        long skipped = 0;
+        List<RunStore.Row> page = store.index().search(query, PAGE);
+        while (!page.isEmpty()) {
+            for (RunStore.Row row : page) {
+                StoredRun run = store.find(row.run().name(), row.run().key());
+                boolean selected = run != null
+                        && run.id().equals(row.run().id())
+                        && (query.state() == null || query.state() == run.state());
+                if (run != null && selected && tryToApply(action, run)) {
+                    changed++;
+                } else {
+                    skipped++;
+                }
+            }
+            page = store.index()
+                    .search(
+                            query.following(
+                                    RunViews.of(page.get(page.size() - 1).run())),
+                            PAGE);
+        }
+        return new Changes(changed, skipped);
+    }
+
+    private boolean tryToApply(Action action, StoredRun run) {
+        try {
+            apply(action, run);
+            return true;
+        } catch (IllegalStateException notAllowed) {
+            return false;
+        }
+    }
+
+    void apply(Action action, StoredRun run) {
+        switch (action) {
+            case RETRY -> retry(run);
+            case CANCEL -> cancel(run);
+            case ABANDON -> abandon(run);
+            case DELETE -> delete(run);
+        }
     }
 
     @Override
     public void retry(String name, String key) {
-        StoredRun run = existing(name, key);
+        retry(existing(name, key));
+    }
+
+    private void retry(StoredRun run) {
         int records = switch (run.state()) {
             case WAITING, BLOCKED -> ALL_RECORDS;
             case FAILED -> recordsBeforeFailure(run);
@@ -77,25 +130,31 @@ public final class Operations implements WorkflowsMXBean {
 
     /** Drops only the last step's failure: the body has handled any earlier one. */
     private int recordsBeforeFailure(StoredRun run) {
-        List<StoredRecord> history = store.history(run);
+        List<StoredRecord> history = store.index().records(run);
         if (history.stream().anyMatch(each -> each.position() < 0)) {
             throw refusal(run, "Its steps were compensated, so it cannot continue. Delete it, and start a new run.");
         }
         List<StoredRecord> body = history.stream()
                 .takeWhile(each -> each.kind() != Kind.UNDO && each.kind() != Kind.END)
                 .toList();
-        if (body.isEmpty() || body.get(body.size() - 1).kind() != Kind.FAILURE) {
-            return body.size();
-        }
-        int failed = body.get(body.size() - 1).position();
-        return (int) body.stream().takeWhile(each -> each.position() != failed).count();
+        return body.stream()
+                .filter(each -> each.kind() != Kind.CLOCK && each.kind() != Kind.BLOCK)
+                .reduce((earlier, later) -> later)
+                .filter(last -> last.kind() == Kind.FAILURE)
+                .map(last -> (int) body.stream()
+                        .takeWhile(each -> each.position() != last.position())
+                        .count())
+                .orElse(body.size());
     }
 
     @Override
     public void cancel(String name, String key) {
-        StoredRun run = existing(name, key);
+        cancel(existing(name, key));
+    }
+
+    private void cancel(StoredRun run) {
         if (!store.cancel(run)) {
-            throw refusal(existing(name, key), "An ended run cannot be cancelled.");
+            throw refusal(existing(run.name(), run.key()), "An ended run cannot be cancelled.");
         }
         if (run.state() == RunState.BLOCKED) {
             reset(run, RunState.WAITING, store.now(), "", ALL_RECORDS);
@@ -104,16 +163,22 @@ public final class Operations implements WorkflowsMXBean {
 
     @Override
     public void abandon(String name, String key) {
-        StoredRun run = existing(name, key);
+        abandon(existing(name, key));
+    }
+
+    private void abandon(StoredRun run) {
         if (run.state().hasEnded()) {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
-        reset(run, RunState.CANCELLED, store.now() + run.keep(), "abandoned without compensation", ALL_RECORDS);
+        reset(run, RunState.CANCELLED, store.now() + run.keep(), ABANDONED, ALL_RECORDS);
     }
 
     @Override
     public void delete(String name, String key) {
-        StoredRun run = existing(name, key);
+        delete(existing(name, key));
+    }
+
+    private void delete(StoredRun run) {
         if (!store.delete(run)) {
             throw refusal(run, "Cancel or abandon it first.");
         }

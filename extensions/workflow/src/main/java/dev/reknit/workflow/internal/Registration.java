@@ -19,7 +19,7 @@ public final class Registration implements Workflows.Serving {
     public void resume() {
         for (Served each : workflows) {
             each.resumed = true;
-            each.engine.wake();
+            each.engine.wake(each.operation.name());
         }
     }
 

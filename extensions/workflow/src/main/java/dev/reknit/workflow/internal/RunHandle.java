@@ -1,8 +1,11 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.StepFailedException;
 import dev.reknit.workflow.WorkflowException;
 import dev.reknit.workflow.WorkflowRun;
+import dev.reknit.workflow.internal.WorkflowsMXBean.Action;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -11,21 +14,41 @@ import org.jspecify.annotations.Nullable;
 /** Waits for a run, and reads its outcome. Thread-safe. */
 final class RunHandle implements WorkflowRun {
     final RunStore store;
-    private final Served served;
+    private final Engine engine;
+
+    /** Null if this process does not serve the workflow. */
+    private final @Nullable Served served;
+
     private final StoredRun run;
     private final Execution.@Nullable Outcome known;
 
     RunHandle(Served served, StoredRun run, Execution.@Nullable Outcome known) {
+        this(served.engine, served, run, known);
+    }
+
+    RunHandle(Engine engine, StoredRun run) {
+        this(engine, engine.served.get(run.workflow()), run, null);
+    }
+
+    private RunHandle(Engine engine, @Nullable Served served, StoredRun run, Execution.@Nullable Outcome known) {
+        this.engine = engine;
         this.served = served;
         this.run = run;
         this.known = known;
-        store = served.engine.store;
+        store = engine.store;
     }
 
     static WorkflowException unfinished(StoredRun run, RunState state, String reason, @Nullable Throwable cause) {
         String what = switch (state) {
-            case BLOCKED -> "is blocked: " + reason + ". Retry, cancel or abandon it with reknit runs";
-            case CANCELLED -> "was cancelled. Use a new key to run it again";
+            case BLOCKED ->
+                "is blocked: " + reason
+                        + (Halt.isRetriedAutomatically(reason)
+                                ? ". It continues by itself once its code is restored or fixed"
+                                : ". Retry, cancel or abandon it with reknit runs");
+            case CANCELLED ->
+                reason.equals(Operations.ABANDONED)
+                        ? "was cancelled without compensation. Delete it to use its key again"
+                        : "was cancelled. Call it again for a new run";
             default -> "has not ended, and continues without this caller. Call it with the same key for its outcome";
         };
         return new WorkflowException("The run " + run.key() + " of " + run.name() + " " + what, cause);
@@ -49,7 +72,15 @@ final class RunHandle implements WorkflowRun {
     @Override
     public String reason() {
         StoredRun current = current();
-        return current.isActive() ? "" : current.reason();
+        return current.isActive() ? "" : reason(current);
+    }
+
+    private String reason(StoredRun stopped) {
+        RunStore.Row row = store.index().find(name(), key());
+        String message = row == null || !row.run().id().equals(run.id())
+                ? ""
+                : RunViews.summary(row).message();
+        return message.isEmpty() ? stopped.reason() : stopped.reason() + ": " + message;
     }
 
     StoredRun current() {
@@ -74,8 +105,24 @@ final class RunHandle implements WorkflowRun {
             if (current.state() == RunState.BLOCKED) {
                 store.reset(current, RunState.WAITING, store.now(), "", Integer.MAX_VALUE);
             }
-            served.engine.wake();
+            engine.wake(name());
         }
+    }
+
+    @Override
+    public void retry() {
+        new Operations(store).apply(Action.RETRY, current());
+        engine.wake(name());
+    }
+
+    @Override
+    public void abandon() {
+        new Operations(store).apply(Action.ABANDON, current());
+    }
+
+    @Override
+    public void delete() {
+        new Operations(store).apply(Action.DELETE, current());
     }
 
     @Override
@@ -92,24 +139,24 @@ final class RunHandle implements WorkflowRun {
         long began = System.nanoTime();
         Execution.Outcome outcome = known;
         while (outcome == null) {
-            CountDownLatch released = served.engine.watch(run);
+            CountDownLatch released = engine.watch(run);
             try {
-                StoredRun current = served.engine.isClosed() ? null : current();
+                StoredRun current = engine.isClosed() ? null : current();
                 if (current != null && !current.isActive()) {
                     outcome = outcome(current);
                     break;
                 }
                 long left = nanos - (System.nanoTime() - began);
-                if (current == null || left <= 0 || served.isStopping()) {
+                if (current == null || left <= 0 || (served != null && served.isStopping())) {
                     throw unfinished(run, RunState.RUNNING, "", null);
                 }
-                Served version = executes ? served.engine.served.get(current.workflow()) : null;
+                Served version = executes ? engine.served.get(current.workflow()) : null;
                 long wait = current.due() - store.now();
                 StoredRun claimed = version == null || wait > 0 ? null : store.claim(name(), key());
                 if (version != null && claimed != null) {
                     outcome = version.execute(claimed, null, false);
                 } else if (executes && wait > 0) {
-                    served.engine.sleep(wait);
+                    engine.sleep(wait);
                 } else {
                     boolean unused = released.await(Math.min(left, Engine.POLL_NANOS), TimeUnit.NANOSECONDS);
                 }
@@ -117,7 +164,7 @@ final class RunHandle implements WorkflowRun {
                 Thread.currentThread().interrupt();
                 throw unfinished(run, RunState.RUNNING, "", interrupt);
             } finally {
-                served.engine.unwatch(released);
+                engine.unwatch(released);
             }
         }
         return outcome.get();
@@ -125,15 +172,27 @@ final class RunHandle implements WorkflowRun {
 
     private Execution.Outcome outcome(StoredRun ended) {
         if (ended.state() == RunState.BLOCKED || ended.state() == RunState.CANCELLED) {
-            throw unfinished(run, ended.state(), ended.reason(), null);
+            throw unfinished(run, ended.state(), reason(ended), null);
         }
         StoredRecord end = store.history(ended).stream()
                 .filter(each -> each.kind() == StoredRecord.Kind.END)
                 .findAny()
                 .orElseThrow(this::missing);
+        if (served == null) {
+            throw new WorkflowException(
+                    "The outcome of the run " + key() + " cannot be read, because " + run.workflow()
+                            + " is not served. Pass its receiver to Workflows.serve",
+                    null);
+        }
         Values values = served.operation.values;
-        return end.error().isEmpty()
-                ? new Execution.Outcome(values.decode(end.payload(), 0), null)
-                : new Execution.Outcome(null, Failures.decode(end.payload(), 0, values));
+        if (end.error().isEmpty()) {
+            return new Execution.Outcome(values.decode(end.payload(), 0), null);
+        }
+        try {
+            return new Execution.Outcome(null, Failures.decode(end.payload(), 0, values));
+        } catch (UncheckedIOException changed) {
+            String message = RunViews.detail(end).message();
+            return new Execution.Outcome(null, new StepFailedException(end.error(), message, changed));
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,33 @@ public interface RunReader {
     /** Returns a run with its records; null if there is none. */
     @Nullable
     History find(String name, String key);
+
+    /** Returns the first runs that match a query. The default knows no messages, steps or owners. */
+    default List<Summary> search(Query query, int limit) {
+        return RunViews.all(this)
+                .map(RunViews::withoutRecords)
+                .filter(query::matches)
+                .sorted(Comparator.comparing(Summary::run, query.order()))
+                .limit(limit)
+                .toList();
+    }
+
+    /** Returns a run with its records and their exceptions; null if there is none. The default knows only classes. */
+    default @Nullable Report report(String name, String key) {
+        History history = find(name, key);
+        return history == null
+                ? null
+                : new Report(
+                        RunViews.withoutRecords(history.run()),
+                        history.records().stream()
+                                .map(each -> new Detail(each, "", ""))
+                                .toList());
+    }
+
+    /** Counts the runs by workflow version and state. */
+    default List<RunStore.Count> counts() {
+        return RunViews.count(RunViews.all(this));
+    }
 
     /** Returns whether runs are kept from resuming. */
     boolean isPaused();
@@ -36,4 +64,98 @@ public interface RunReader {
 
     /** A run and its records, oldest first. */
     record History(Run run, List<Entry> records) {}
+
+    /**
+     * Conditions on runs, and a position in their order.
+     *
+     * @param name of the workflow; empty for all
+     * @param keyPart a string that the key contains
+     * @param since the earliest time of the latest record
+     * @param retrying whether to select only waiting runs whose latest attempt has failed
+     * @param newestFirst whether to sort by descending start, name and key, instead of by name and key
+     * @param after the last run of the previous page
+     */
+    record Query(
+            String name,
+            @Nullable RunState state,
+            String keyPart,
+            long since,
+            boolean retrying,
+            boolean newestFirst,
+            @Nullable Run after) {
+        /** Returns the query for the page after a run. */
+        public Query following(Run last) {
+            return new Query(name, state, keyPart, since, retrying, newestFirst, last);
+        }
+
+        /** Returns the order of the results. */
+        public Comparator<Run> order() {
+            Comparator<Run> byKey = Comparator.comparing(Run::name).thenComparing(Run::key);
+            return newestFirst
+                    ? Comparator.comparingLong(Run::created)
+                            .thenComparing(byKey)
+                            .reversed()
+                    : byKey;
+        }
+
+        /** Returns whether a run belongs to the results. */
+        public boolean matches(Summary summary) {
+            return matches(summary.run(), summary.changed());
+        }
+
+        boolean matches(Run run, long changed) {
+            return (name.isEmpty() || name.equals(run.name()))
+                    && (state == null || state == run.state())
+                    && run.key().contains(keyPart)
+                    && changed >= since
+                    && (!retrying || run.reason().equals(StoredRun.RETRYING))
+                    && (after == null || order().compare(run, after) > 0);
+        }
+    }
+
+    /** What a run is doing. */
+    enum Activity {
+        /** It is blocked or has ended, or its records are not known. */
+        NONE,
+        /** It waits for a free thread, or for a process that serves it. */
+        QUEUED,
+        /** Its body or a step is executing. */
+        EXECUTING,
+        /** It is in a sleep. */
+        SLEEPING,
+        /** It waits for a message. */
+        RECEIVING,
+        /** The latest attempt of a step has failed, and another follows. */
+        RETRYING,
+        /** It was executing, and has no live owner. */
+        STRANDED
+    }
+
+    /**
+     * The present situation of a run.
+     *
+     * @param changed the time of its latest record
+     * @param step the slow or retried step, or the awaited message; otherwise empty
+     * @param stepSince when a slow step began; otherwise 0
+     * @param attempt the number of the attempt that has failed; otherwise 0
+     * @param error the class of the exception in the latest record; otherwise empty
+     * @param message the message of that exception
+     * @param owner the live process that executes it; otherwise empty
+     */
+    record Summary(
+            Run run,
+            Activity activity,
+            long changed,
+            String step,
+            long stepSince,
+            int attempt,
+            String error,
+            String message,
+            String owner) {}
+
+    /** A record with the message and stack trace of its exception, or empty strings. */
+    record Detail(Entry entry, String message, String trace) {}
+
+    /** A run and the details of its records, oldest first. */
+    record Report(Summary summary, List<Detail> records) {}
 }

@@ -9,11 +9,13 @@ import dev.reknit.runtime.internal.StoreChoice;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,29 @@ final class RunShard implements StoreChoice {
     /** The session of the store that owns each run. That of an earlier process owns nothing. */
     private final Map<UUID, UUID> owners = new HashMap<>();
 
+    /** The messages for each key, in the order of their commits. */
+    private final Map<String, Map<UUID, Letter>> letters = new HashMap<>();
+
     private boolean paused;
+
+    /** A message whose payload is immutable. */
+    record Letter(UUID id, String name, String key, String topic, long sent, long expires, String payload) {
+        static Letter of(RunStore.Message from) {
+            return new Letter(
+                    from.id(),
+                    from.name(),
+                    from.key(),
+                    from.topic(),
+                    from.sent(),
+                    from.expires(),
+                    new String(from.payload(), StandardCharsets.ISO_8859_1));
+        }
+
+        RunStore.Message toMessage() {
+            return new RunStore.Message(
+                    id, name, key, topic, sent, expires, payload.getBytes(StandardCharsets.ISO_8859_1));
+        }
+    }
 
     /** A record whose payload is immutable, so that no commit has to compare it. */
     record Entry(
@@ -110,6 +134,61 @@ final class RunShard implements StoreChoice {
                 .toList();
     }
 
+    @Nullable
+    Entry last(StoredRun run) {
+        List<Entry> entries = records.getOrDefault(run.id(), List.of());
+        return entries.isEmpty() ? null : entries.get(entries.size() - 1);
+    }
+
+    boolean hasLetter(String id, UUID letter) {
+        return letters.getOrDefault(id, Map.of()).containsKey(letter);
+    }
+
+    @Nullable
+    Letter firstLetter(String id, Predicate<Letter> condition) {
+        for (Letter each : letters.getOrDefault(id, Map.of()).values()) {
+            if (condition.test(each)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether a run has more messages than it has received, of the topic that a reason names. */
+    boolean hasUnreceived(String id, UUID run, String reason) {
+        int unreceived = 0;
+        for (Letter each : letters.getOrDefault(id, Map.of()).values()) {
+            unreceived += reason.equals(StoredRun.RECEIVING + each.topic()) ? 1 : 0;
+        }
+        for (Entry each : unreceived == 0 ? List.<Entry>of() : records.getOrDefault(run, List.of())) {
+            unreceived -=
+                    each.kind() == StoredRecord.Kind.MESSAGE && each.name().equals(reason) ? 1 : 0;
+        }
+        return unreceived > 0;
+    }
+
+    /** Passes on the messages whose key has no run. */
+    void forEachEarlyLetter(Consumer<Letter> action) {
+        for (Map.Entry<String, Map<UUID, Letter>> each : letters.entrySet()) {
+            if (!runs.containsKey(each.getKey())) {
+                each.getValue().values().forEach(action);
+            }
+        }
+    }
+
+    @Journaled
+    void addLetter(String id, Letter letter) {
+        letters.computeIfAbsent(id, any -> new LinkedHashMap<>()).put(letter.id(), letter);
+    }
+
+    @Journaled
+    void removeLetter(String id, UUID letter) {
+        Map<UUID, Letter> ofKey = letters.get(id);
+        if (ofKey != null && ofKey.remove(letter) != null && ofKey.isEmpty()) {
+            letters.remove(id);
+        }
+    }
+
     @Journaled
     void put(String id, StoredRun run, @Nullable UUID owner) {
         runs.put(id, run);
@@ -137,6 +216,7 @@ final class RunShard implements StoreChoice {
     void remove(String id, UUID run) {
         runs.remove(id);
         records.remove(run);
+        letters.remove(id);
     }
 
     @Journaled

@@ -1,14 +1,16 @@
 package dev.reknit.workflow.internal;
 
+import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the runs of one store, and decides who owns them. Thread-safe.
  *
- * <p>Writes are durable on return. {@link #begin} and {@link #record} instead join the thread's atomic call or
+ * <p>Writes are durable on return. {@link #begin}, {@link #replace}, {@link #record} and {@link Inbox#send} instead join the thread's atomic call or
  * transaction, if there is one. An owner's write throws {@link FencedException} unless id and epoch still match.
  *
  * @hidden Internal; not part of the API.
@@ -19,6 +21,22 @@ public interface RunStore extends AutoCloseable {
 
     /** Inserts a run, which this process owns if it is RUNNING. If name and key exist, returns that run instead. */
     StoredRun begin(StoredRun run, StoredRecord start);
+
+    /** Like {@link #begin}, but first deletes the ended run that has the key, unless it has changed. */
+    default StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
+        delete(ended);
+        return begin(run, start);
+    }
+
+    /** Returns the messages of the runs. */
+    default Inbox inbox() {
+        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+    }
+
+    /** Returns the operator's view of the runs. */
+    default Index index() {
+        throw new UnsupportedOperationException("Use the same version of reknit-jdbc and reknit-workflow");
+    }
 
     /** Checks, before a step acts, that its record can join the atomic call of this thread. */
     default void checkJoinable() {}
@@ -77,7 +95,7 @@ public interface RunStore extends AutoCloseable {
      */
     boolean reset(StoredRun expected, RunState state, long due, String reason, int records);
 
-    /** Deletes an ended run with its records. Returns false if it has not ended or is gone. */
+    /** Deletes an ended run with its records and messages. Returns false if it has not ended or is gone. */
     boolean delete(StoredRun run);
 
     /** Deletes some ended runs that are due, each atomically with its records, and returns their number. */
@@ -95,4 +113,61 @@ public interface RunStore extends AutoCloseable {
 
     /** The number of runs of one workflow version in one state, and the earliest of their due times. */
     record Count(String name, int version, RunState state, long runs, long oldestDue) {}
+
+    /**
+     * The messages for each name and key. Receiving changes nothing here: a message counts as received once the history
+     * of its run has it. Messages are deleted with their run.
+     */
+    interface Inbox {
+        /** Stores a message unless its id exists. */
+        Delivery send(Message message);
+
+        /** Returns the first message of a topic that was sent by a time, except those with the given ids; or null. */
+        @Nullable
+        Message next(StoredRun run, String topic, long sentBy, Set<UUID> received);
+
+        /** Makes the runs due that wait for a message which has arrived. Returns whether any may have become due. */
+        boolean wakeReceivers();
+
+        /** Deletes some expired messages whose key has no run, and returns how many it has examined. */
+        int purge(int limit);
+    }
+
+    /**
+     * A message for the run with a name and key.
+     *
+     * @param id a hash of name, key, topic and the sender's id
+     * @param expires when it is deleted if the key has no run
+     */
+    record Message(UUID id, String name, String key, String topic, long sent, long expires, byte[] payload) {}
+
+    /** Reads runs for an operator. A payload whose encryption key is missing is empty. */
+    interface Index {
+        /** Returns the first runs that match, in the order of the query. */
+        List<Row> search(RunReader.Query query, int limit);
+
+        /** Returns one run; null if there is none. */
+        @Nullable
+        Row find(String name, String key);
+
+        /** Returns the records of a run, by index. */
+        List<StoredRecord> records(StoredRun run);
+
+        /** Replaces the slow steps of this process. They need not be durable. */
+        void publish(Set<SlowStep> steps);
+    }
+
+    /**
+     * A run with its latest record.
+     *
+     * @param owner the live process that executes it; otherwise empty
+     */
+    record Row(
+            StoredRun run,
+            @Nullable StoredRecord last,
+            String owner,
+            @Nullable SlowStep step) {}
+
+    /** A step that has been executing for a second or more, in an epoch of its run. */
+    record SlowStep(UUID run, long epoch, String name, long since) {}
 }

@@ -4,19 +4,36 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.internal.Host;
 import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.RunState;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One version of a workflow with its receiver. Begins and executes its runs. Thread-safe. */
 final class Served {
+    /** A start has the seed, the arguments, and a mark that its run records the clock. In a733de17 it had no mark. */
+    static final int START_PARTS = 3;
+
+    private static final Duration CANCELLATION_WAIT = Duration.ofSeconds(10);
+
     final Engine engine;
     final Operation operation;
     final Object receiver;
-    final AtomicInteger executions = new AtomicInteger();
+    final LogContext logContext;
+    final long keepFailed;
+    final Set<Execution> executions = ConcurrentHashMap.newKeySet();
     volatile boolean resumed;
     volatile boolean closed;
+
+    /** Whether this code has been tried on the runs that other code blocked. */
+    volatile boolean triedBlocked;
+
     private final Object generation = Host.generation();
     private final long keep;
 
@@ -24,17 +41,25 @@ final class Served {
         this.engine = engine;
         this.operation = operation;
         this.receiver = receiver;
-        keep = operation.keepMillis();
+        logContext = new LogContext(operation.values.loader);
+        keep = Operation.retentionMillis(operation.workflow().keep(), "keep");
+        keepFailed = Operation.retentionMillis(operation.workflow().keepFailed(), "keepFailed");
+    }
+
+    /** Returns whether this process executes its runs in the background. */
+    boolean isClaiming() {
+        return engine.settings.executes() && resumed && !isStopping();
     }
 
     boolean isStopping() {
         return closed || Host.hasStopped(receiver, generation) || ExitHook.isExiting();
     }
 
-    /** Begins a run or finds the one with its key; if asked to, executes a new one on this thread. */
-    RunHandle begin(@Nullable Object[] arguments, boolean execute) {
+    /** Begins a run or finds the one with its key. For a direct call, executes a new one on this thread. */
+    RunHandle begin(@Nullable Object[] arguments, boolean direct) {
+        boolean execute = direct && engine.settings.executes();
         String key = operation.key(arguments);
-        byte[] payload = operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments});
+        byte[] payload = operation.values.encode(new Object[] {WorkflowBody.newSeed(), arguments, true});
         Object[] copy = arguments(payload); // Fails before anything is stored if they cannot be read back.
         long now = engine.store.now();
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
@@ -54,10 +79,27 @@ final class Served {
                 "");
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, false));
         UUID withoutStart = null;
+        UUID awaited = null;
+        StoredRun replaced = null;
         while (true) {
-            StoredRun run = insert(fresh, start);
+            StoredRun run = insert(replaced, fresh, start);
             if (run.id().equals(fresh.id())) {
+                if (!execute) {
+                    Engines.afterTransaction(() -> engine.wake(run.name()));
+                }
                 return new RunHandle(this, run, execute ? execute(run, start, false) : null);
+            }
+            if (freesKey(run) && !run.equals(replaced)) {
+                replaced = run;
+                continue;
+            }
+            if (freesKey(run) || (!direct && run.cancelled() && !run.state().hasEnded())) {
+                if (run.id().equals(awaited)) {
+                    throw stillCancelling(run);
+                }
+                awaited = run.id();
+                awaitEnd(run);
+                continue;
             }
             StoredRecord earlier = engine.store.start(run);
             if (earlier != null) { // Otherwise it was purged just now.
@@ -75,9 +117,63 @@ final class Served {
         }
     }
 
-    private StoredRun insert(StoredRun run, StoredRecord start) {
+    /** An abandoned run keeps its key, because its steps have not been compensated. */
+    private boolean freesKey(StoredRun run) {
+        return switch (run.state()) {
+            case CANCELLED -> !run.reason().equals(Operations.ABANDONED);
+            case FAILED -> run.cancelled() || operation.workflow().restartFailed();
+            default -> false;
+        };
+    }
+
+    /** The steps of a new run must not overtake the compensation of the old one. */
+    private void awaitEnd(StoredRun run) {
         try {
-            return engine.store.begin(run, start);
+            new RunHandle(this, run, null).await(CANCELLATION_WAIT);
+        } catch (Exception outcome) {
+            // The next look at the store shows what has become of it.
+        }
+    }
+
+    static RefusedCallException stillCancelling(StoredRun run) {
+        return new RefusedCallException(
+                "The run " + run.key() + " of " + run.name()
+                        + " is still being cancelled. Start it again after its end, outside of the transaction that cancels it");
+    }
+
+    /** Sends a message to the run with a key. */
+    Delivery send(String key, String topic, Object payload, String id) {
+        Values values = operation.valuesOf(payload.getClass());
+        byte[] bytes = values.encode(payload);
+        values.decode(bytes, 0); // Fails before anything is stored if it cannot be read back.
+        long now = engine.store.now();
+        String name = operation.name();
+        Delivery delivery = engine.store
+                .inbox()
+                .send(new RunStore.Message(hash(name, key, topic, id), name, key, topic, now, now + keep, bytes));
+        Engines.afterTransaction(() -> engine.messageSent(name));
+        return delivery;
+    }
+
+    /** Senders may choose the parts, so the hash must resist collisions. */
+    private static UUID hash(String... parts) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            for (String each : parts) {
+                ByteBuffer chars = ByteBuffer.allocate(Integer.BYTES + Character.BYTES * each.length());
+                chars.putInt(each.length()).asCharBuffer().put(each);
+                digest.update(chars.array());
+            }
+            ByteBuffer hash = ByteBuffer.wrap(digest.digest());
+            return new UUID(hash.getLong(), hash.getLong());
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private StoredRun insert(@Nullable StoredRun replaced, StoredRun run, StoredRecord start) {
+        try {
+            return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
         } catch (RuntimeException unknown) {
             if (run.state() == RunState.RUNNING) {
                 engine.releaseLater(
@@ -92,11 +188,12 @@ final class Served {
     }
 
     Execution.@Nullable Outcome execute(StoredRun run, @Nullable StoredRecord start, boolean background) {
-        executions.incrementAndGet();
+        Execution execution = new Execution(this, run, background);
+        executions.add(execution);
         try {
-            return new Execution(this, run, background).execute(start);
+            return execution.execute(start);
         } finally {
-            executions.decrementAndGet();
+            executions.remove(execution);
             engine.signal(run);
         }
     }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.internal.DurableAttempts;
+import dev.reknit.runtime.store.StoreException;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
@@ -36,10 +37,12 @@ final class StepCall implements DurableAttempts {
 
     private volatile @Nullable StoredRecord outcome;
     private @Nullable StoredRecord staged;
-    private @Nullable Throwable original;
     private @Nullable StepCall outer;
     private int failed;
     private long firstFailure;
+    private String lastError = "";
+    private volatile long nextCancelCheck;
+    private volatile boolean unwanted;
 
     StepCall(Execution execution, Operation operation, @Nullable Object self, @Nullable Object[] arguments) {
         this.execution = execution;
@@ -69,11 +72,34 @@ final class StepCall implements DurableAttempts {
         return step.execution.run.id() + "-" + Math.abs(step.position);
     }
 
+    /** Implements {@link dev.reknit.workflow.Workflows#isCancelled}. */
+    static boolean isCurrentUnwanted() {
+        StepCall step = CURRENT.get();
+        return step != null && step.isUnwanted();
+    }
+
+    private boolean isUnwanted() {
+        if (!unwanted && execution.now() >= nextCancelCheck) {
+            try {
+                unwanted = execution.isStepUnwanted();
+            } catch (StoreException outage) {
+                execution.engine.report(outage); // It must not become the outcome of the step.
+            }
+            nextCancelCheck = execution.now() + TimeUnit.NANOSECONDS.toMillis(Engine.POLL_NANOS);
+        }
+        return unwanted;
+    }
+
     /** Replays the records of this call, and returns whether it still has to run. */
     boolean begin() {
         long due = 0;
+        boolean hasActed = false;
         StoredRecord record;
         while ((record = execution.replay(position, operation.stepName(), fingerprint)) != null) {
+            if (record.kind() == Kind.UNSAVED && isRepeated()) {
+                hasActed = true;
+                continue;
+            }
             if (record.kind() != Kind.ATTEMPT) {
                 outcome = record;
                 return false;
@@ -81,24 +107,35 @@ final class StepCall implements DurableAttempts {
             count(record);
             due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES);
         }
-        await(execution.skipsDelay() ? 0 : due, failed > 0 || execution.mayHaveBegunStep());
+        await(execution.isRetried() ? 0 : due, hasActed || failed > 0 || execution.mayHaveBegunStep());
         outer = CURRENT.get();
         CURRENT.set(this);
         execution.enterStep();
         return true;
     }
 
+    /** Returns whether an operator has retried a step whose result was not saved. An atomic one has committed. */
+    private boolean isRepeated() {
+        return execution.continuesAt(position)
+                || (execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic);
+    }
+
     private void count(StoredRecord attempt) {
+        lastError = attempt.error();
         if (failed++ == 0) {
             firstFailure = attempt.time();
         }
     }
 
     private void await(long due, boolean mayHaveActed) {
-        execution.await(due, operation.method.getDeclaringClass(), operation.method.getName());
+        execution.step = null;
+        execution.waits.await(
+                due, StoredRun.RETRYING, operation.method.getDeclaringClass(), operation.method.getName());
         if (execution.isCancelled()) {
             throw cancel(execution.recordCancel(mayHaveActed && !operation.atomic));
         }
+        execution.step =
+                new RunStore.SlowStep(execution.run.id(), execution.run.epoch(), operation.stepName(), execution.now());
     }
 
     private Halt cancel(StoredRecord record) {
@@ -149,7 +186,7 @@ final class StepCall implements DurableAttempts {
                 execution.checkJoinable();
                 Object value = hooked(body);
                 if (!transaction.isRolledBack()) {
-                    staged = execution.write(resultRecord(value));
+                    staged = execution.write(savedResultRecord(value));
                 }
                 return value;
             });
@@ -190,7 +227,7 @@ final class StepCall implements DurableAttempts {
             if (outcome == null) {
                 execution.checkOutcome(failure);
                 long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
-                count(execution.append(record(Kind.ATTEMPT, failure, Execution.bytes(due))));
+                count(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
                 await(due, true);
             }
         } finally {
@@ -198,10 +235,23 @@ final class StepCall implements DurableAttempts {
         }
     }
 
+    /** Omits the stack trace of an exception that the previous attempt has thrown too. */
+    private byte[] attemptPayload(long due, @Nullable Throwable failure) {
+        byte[] report = failure == null
+                ? new byte[0]
+                : FailureReport.of(failure, !failure.getClass().getName().equals(lastError))
+                        .encode(null);
+        return ByteBuffer.allocate(Long.BYTES + report.length)
+                .putLong(due)
+                .put(report)
+                .array();
+    }
+
     /** Records the outcome that the policies have settled on, unless an atomic attempt has committed. */
     void finish(@Nullable Object value, @Nullable Throwable failure) {
         CURRENT.set(outer);
         execution.leaveStep();
+        execution.step = null;
         lock.lock();
         try {
             execution.checkHalt();
@@ -215,7 +265,6 @@ final class StepCall implements DurableAttempts {
                 if (position < 0) {
                     throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
                 }
-                original = failure;
                 outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
             }
             if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.warned.add(operation)) {
@@ -228,6 +277,19 @@ final class StepCall implements DurableAttempts {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Rolls an atomic step back if its result cannot be saved, so that a retry can repeat it. */
+    private StoredRecord savedResultRecord(@Nullable Object value) {
+        StoredRecord record = resultRecord(value);
+        if (record.kind() == Kind.UNSAVED) {
+            throw unsaved(decode(record));
+        }
+        return record;
+    }
+
+    private Halt unsaved(@Nullable Object problem) {
+        return execution.block("the result of " + operation.stepName() + " cannot be saved: " + problem, null);
     }
 
     private StoredRecord resultRecord(@Nullable Object value) {
@@ -257,23 +319,20 @@ final class StepCall implements DurableAttempts {
         if (record.kind() == Kind.UNSAVED) {
             registerUndo(null);
             execution.checkCancel();
-            throw execution.block("the result of " + operation.stepName() + " cannot be saved: " + value, null);
+            throw unsaved(value);
         }
         if (record.kind() == Kind.RESULT && undo != null) {
             registerUndo(decode(record));
         }
         if (record.kind() != Kind.FAILURE) {
-            execution.enterBody(record.time());
+            execution.continueAfterStep(record, null);
             return value;
         }
         if (!operation.atomic) {
             registerUndo(null);
         }
         Throwable failure = (Throwable) Objects.requireNonNull(value);
-        if (original != null) {
-            failure.setStackTrace(original.getStackTrace());
-        }
-        execution.enterBody(record.time());
+        execution.continueAfterStep(record, failure);
         throw failure;
     }
 
@@ -288,7 +347,7 @@ final class StepCall implements DurableAttempts {
                     ? value
                     : Failures.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
         } catch (RuntimeException unreadable) {
-            throw execution.block("the outcome of " + operation.stepName() + " cannot be read", unreadable);
+            throw execution.misfit("the outcome of " + operation.stepName() + " cannot be read", unreadable);
         }
     }
 

@@ -4,7 +4,7 @@ package dev.reknit.workflow.internal;
  * One entry in the history of a run.
  *
  * @param index its place in the history, from 0 without gaps
- * @param position the number of the step or sleep, from 1; negated for its compensation; otherwise 0
+ * @param position the number of the step or wait, from 1; negated for its compensation; otherwise 0
  * @param name of the step
  * @param time epoch milliseconds by the store's clock
  * @param attempt the number of the attempt, from 1; 0 if none applies
@@ -35,6 +35,16 @@ public record StoredRecord(
         /** The body has thrown, and compensation begins. */
         UNDO,
         /** The outcome of the run. */
-        END
+        END,
+        /** The time that the body has read after this position. */
+        CLOCK,
+        /** A wait for a message has begun. */
+        AWAIT,
+        /** A message was received. */
+        MESSAGE,
+        /** No message was sent in time. */
+        TIMEOUT,
+        /** The run was blocked, for the reason that is its name. A replay skips it. */
+        BLOCK
     }
 }

@@ -12,7 +12,7 @@ import java.util.UUID;
  * @param epoch the fencing token, which each claim raises
  * @param claims the number of claims since the latest record or release
  * @param cancelled whether cancellation was requested
- * @param reason why it is blocked, failed or cancelled; otherwise empty
+ * @param reason why it is blocked, failed or cancelled, or what it waits for; never application data
  * @hidden Internal; not part of the API.
  */
 public record StoredRun(
@@ -30,6 +30,12 @@ public record StoredRun(
         String reason) {
     /** The number of claims without progress from which a run is suspect. */
     public static final int SUSPECT_CLAIMS = 3;
+
+    /** The reason of a run that waits for its next attempt. */
+    public static final String RETRYING = "failed attempt";
+
+    /** The reason of a run that waits for a message is this, followed by the name of the message. */
+    public static final String RECEIVING = "message ";
 
     /** Returns whether so many of its owners have died without progress that it may be the cause. */
     public boolean isSuspect() {

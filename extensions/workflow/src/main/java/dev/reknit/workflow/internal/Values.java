@@ -6,6 +6,7 @@ import dev.reknit.runtime.encoding.CallShape;
 import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.StateTypes;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -23,11 +24,19 @@ final class Values {
     final @Nullable ClassLoader loader;
     private final StateTypes types;
 
+    /** Encodes only the JDK's types, so it needs no class of the application. */
+    static final Values PLAIN = new Values(null, Stream.empty());
+
     Values(Method method) {
-        loader = method.getDeclaringClass().getClassLoader();
-        List<String> names = Stream.concat(
-                        Stream.of(method.getGenericReturnType()), Stream.of(method.getGenericParameterTypes()))
-                .flatMap(each -> Stream.of(each.getTypeName().split("[<>,?\\[\\] ]+")))
+        this(
+                method.getDeclaringClass().getClassLoader(),
+                Stream.concat(Stream.of(method.getGenericReturnType()), Stream.of(method.getGenericParameterTypes())));
+    }
+
+    Values(@Nullable ClassLoader loader, Stream<Type> declared) {
+        this.loader = loader;
+        List<String> names = declared.flatMap(
+                        each -> Stream.of(each.getTypeName().split("[<>,?\\[\\] ]+")))
                 .filter(each -> !each.startsWith("java."))
                 .toList();
         types = StateTypes.of(loader, names, (type, key) -> {

@@ -1,29 +1,31 @@
 package dev.reknit.workflow.internal;
 
-import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that execute runs in the background. New runs begin while fewer than {@value #SLOTS} are active. A run that
- * waits on its thread is not active. It continues without a free slot, because it may hold a lock that the active runs
- * need. Thread-safe.
+ * The threads that execute the runs of one workflow in the background, so that no workflow can starve another. New runs
+ * begin while fewer than its limit are active. Unless the workflow has chosen that limit, a run that waits on its thread
+ * is not active. It continues without a free slot, because it may hold a lock that the active runs need. Thread-safe.
  */
 final class Workers {
-    private static final int SLOTS = 32;
-
     /** Any further waiting run keeps its slot, which bounds the number of threads. */
     private static final int MAX_WAITING = 1000;
 
     /** The pool in which this thread has a slot. */
     private static final ThreadLocal<@Nullable Workers> CURRENT = new ThreadLocal<>();
 
+    /** Whether runs may be due, so that each free slot is worth a claim. */
+    final AtomicBoolean wanted = new AtomicBoolean();
+
     private final ThreadPoolExecutor threads;
     private final Runnable onFreeSlot;
+    private int slots = 1;
+    private boolean strict;
     private int active;
     private int waiting;
 
@@ -35,25 +37,34 @@ final class Workers {
 
     Workers(ThreadFactory factory, Runnable onFreeSlot) {
         this.onFreeSlot = onFreeSlot;
-        threads = new ThreadPoolExecutor(
-                SLOTS, SLOTS + MAX_WAITING, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), factory);
+        threads =
+                new ThreadPoolExecutor(1, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), factory);
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** Asks for as many tasks as there are free slots, and executes them.  */
-    void fill(IntFunction<List<Runnable>> tasks) {
-        int free = takeFreeSlots();
+    /** Sets the limit, and whether runs that wait on their threads count against it. */
+    synchronized void limit(int runs, boolean includesWaiting) {
+        slots = runs;
+        strict = includesWaiting;
+        count(0, 0);
+    }
+
+    synchronized int free() {
+        return Math.max(0, slots - active);
+    }
+
+    /** Executes a task in a slot. Only one thread calls it, after {@link #free}. */
+    void execute(Runnable task) {
+        count(1, 0);
         try {
-            for (Runnable each : free == 0 ? List.<Runnable>of() : tasks.apply(free)) {
-                threads.execute(() -> execute(each));
-                free--;
-            }
-        } finally {
-            count(-free, 0);
+            threads.execute(() -> run(task));
+        } catch (RuntimeException | Error noThread) {
+            count(-1, 0);
+            throw noThread;
         }
     }
 
-    private void execute(Runnable task) {
+    private void run(Runnable task) {
         CURRENT.set(this);
         try {
             task.run();
@@ -65,7 +76,9 @@ final class Workers {
 
     private void leaveSlot() {
         CURRENT.remove();
-        onFreeSlot.run();
+        if (wanted.get()) {
+            onFreeSlot.run();
+        }
     }
 
     /** Lends the slot of this thread, if it has one. */
@@ -81,14 +94,8 @@ final class Workers {
         };
     }
 
-    private synchronized int takeFreeSlots() {
-        int free = Math.max(0, SLOTS - active);
-        count(free, 0);
-        return free;
-    }
-
     private synchronized boolean lendSlot() {
-        if (waiting == MAX_WAITING) {
+        if (strict || waiting == MAX_WAITING) {
             return false;
         }
         count(-1, 1);
@@ -98,7 +105,7 @@ final class Workers {
     private synchronized void count(int moreActive, int moreWaiting) {
         active += moreActive;
         waiting += moreWaiting;
-        threads.setCorePoolSize(Math.max(SLOTS, active) + waiting);
+        threads.setCorePoolSize(Math.max(slots, active) + waiting);
     }
 
     /** Returns the number of runs that wait on their threads without a slot. */

@@ -29,7 +29,7 @@ public enum WorkflowCode implements Condition {
             "give each application in this JVM its own store name"),
     WORKFLOW_UNSERVED(
             Severity.WARN,
-            "due runs are not served",
+            "unfinished runs are not served",
             "workflow version runs",
             "serve that version, or abandon its runs"),
     WORKFLOW_ARGUMENT_CHANGED(

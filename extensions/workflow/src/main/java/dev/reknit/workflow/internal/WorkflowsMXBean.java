@@ -20,4 +20,20 @@ public interface WorkflowsMXBean extends RunReader {
 
     /** Stops or allows the resumption of runs. */
     void setPaused(boolean paused);
+
+    /** Applies an action to each run that matches a query, and skips those whose state does not allow it. */
+    default Changes applyToAll(Action action, Query query) {
+        throw new IllegalStateException("The application's version of Reknit changes one run at a time. Pass a KEY.");
+    }
+
+    /** The actions on a run. */
+    enum Action {
+        RETRY,
+        CANCEL,
+        ABANDON,
+        DELETE
+    }
+
+    /** The numbers of runs that an action has changed and skipped. */
+    record Changes(long changed, long skipped) {}
 }

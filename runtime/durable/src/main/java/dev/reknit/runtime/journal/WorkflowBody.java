@@ -45,6 +45,12 @@ public final class WorkflowBody {
         };
     }
 
+    /** Returns whether this thread has read the time since {@link #enter}. */
+    public static boolean hasReadTime() {
+        RecordedInputs inputs = CurrentCall.moment();
+        return inputs != null && inputs.wasTimeRead();
+    }
+
     /** Returns whether this thread is in a body, outside of steps. */
     public static boolean isActive() {
         return used && ACTIVE.get();

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.event;
 
+import dev.reknit.runtime.internal.LoggedFailure;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +48,10 @@ public final class ErrorStream implements Listener {
     /** Writes an event whatever it is. */
     public static void print(Event event) {
         System.err.println(line(event));
+        Throwable failure = LoggedFailure.of(event);
+        if (failure != null) {
+            failure.printStackTrace(System.err);
+        }
     }
 
     private static String line(Event event) {

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.event;
 
+import dev.reknit.runtime.internal.LoggedFailure;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,12 +102,12 @@ public final class Slf4jListener implements Listener {
         };
     }
 
-    private static void log(Logger logger, Severity severity, String line) {
+    private static void log(Logger logger, Severity severity, String line, @Nullable Throwable failure) {
         switch (severity) {
-            case DEBUG -> logger.debug(line);
-            case INFO -> logger.info(line);
-            case WARN -> logger.warn(line);
-            case ERROR -> logger.error(line);
+            case DEBUG -> logger.debug(line, failure);
+            case INFO -> logger.info(line, failure);
+            case WARN -> logger.warn(line, failure);
+            case ERROR -> logger.error(line, failure);
         }
     }
 
@@ -146,9 +147,9 @@ public final class Slf4jListener implements Listener {
             fields.put("suppressed", suppressed);
         }
         if (structured != null) {
-            structured.log(line.toString());
+            structured.log(line.toString(), LoggedFailure.of(event));
         } else {
-            log(logger, severity, line.toString());
+            log(logger, severity, line.toString(), LoggedFailure.of(event));
         }
     }
 

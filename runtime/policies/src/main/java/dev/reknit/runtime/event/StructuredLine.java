@@ -38,7 +38,7 @@ final class StructuredLine {
         var unused = builder.addKeyValue(name, value instanceof Number ? value : String.valueOf(value));
     }
 
-    void log(String text) {
-        builder.log(text);
+    void log(String text, @Nullable Throwable failure) {
+        (failure == null ? builder : builder.setCause(failure)).log(text);
     }
 }

@@ -12,20 +12,30 @@ class Checkout {
     private final Supplier supplier;
     private final Orders orders;
     private final Visits visits;
+    private final Parcels parcels;
 
     record Receipt(long visit, String article, int cents, int sold) {}
 
-    Checkout(Supplier supplier, Orders orders, Visits visits) {
+    Checkout(Supplier supplier, Orders orders, Visits visits, Parcels parcels) {
         this.supplier = supplier;
         this.orders = orders;
         this.visits = visits;
+        this.parcels = parcels;
     }
 
     @Workflow(keep = "1h")
     Receipt place(@Key String order, String article) {
         int cents = quote(article);
         long visit = visits.next();
-        return new Receipt(visit, article, cents, sell(article, cents));
+        int sold = sell(article, cents);
+        requestShipment(order, cents);
+        return new Receipt(visit, article, cents, sold);
+    }
+
+    /** The customer gets the receipt at once, so another run waits for the payment. Its key makes this idempotent. */
+    @Step
+    private void requestShipment(String order, int cents) {
+        Workflows.start(() -> parcels.ship(order, cents));
     }
 
     @Step

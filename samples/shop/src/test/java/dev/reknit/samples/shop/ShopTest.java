@@ -111,6 +111,23 @@ class ShopTest {
     }
 
     @Test
+    void parcel_waitsForItsPayment_andIsUnpackedIfThatIsTooSmall() {
+        post("/orders/tea?id=paid", "");
+        awaitParcel("paid", "awaiting payment");
+        assertThat(post("/payments/paid?event=e1&cents=500", "")).contains("ACCEPTED");
+        assertThat(post("/payments/paid?event=e1&cents=500", "")).contains("DUPLICATE");
+        awaitParcel("paid", "shipped");
+
+        post("/payments/short?event=e2&cents=1", "");
+        post("/orders/tea?id=short", "");
+        awaitParcel("short", "unpacked");
+    }
+
+    private void awaitParcel(String order, String state) {
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> get("/parcels/" + order), state::equals);
+    }
+
+    @Test
     void supplierHangs_deliveryHasNoDate(Chaos chaos, VirtualTime time) throws Exception {
         assertThat(get("/delivery/tea")).isEqualTo("in 2 days");
         chaos.in(Deliveries.class, "delivery").hang();

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.acme.Checkout;
 import com.acme.Shop;
 import com.acme.Tickets;
+import dev.reknit.cli.Reknit;
 import dev.reknit.samples.postgres.PostgresServer;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -181,6 +184,64 @@ class PagesTest {
         browser.lacks(Shop.SECRET).screenshot("run");
     }
 
+    @Test
+    void troubledRuns_areExplained_alsoInTheStoppedStore() throws IOException {
+        Files.writeString(folder.resolve("reknit.properties"), "reknit.store.default.folder = runs");
+        try (Jvm shop = Jvm.start(folder, Checkout.class.getName())) {
+            shop.ask("trouble");
+            try (Jvm console = Jvm.console(folder, shop.process().pid())) {
+                browser.driver.get(console.readLine());
+                browser.shows(
+                                "55 runs of Checkout.mail have failed in the last hour",
+                                "the customer has no address",
+                                "20 runs of Checkout.transfer are retrying",
+                                "the bank is down")
+                        .screenshot("troubled-overview");
+                browser.click("55 runs")
+                        .shows("Next page", "retry --state=failed --since=1h Checkout.mail")
+                        .lacks("transfer-");
+                browser.screenshot("troubled-runs");
+                browser.click("Next page").shows("mail-0 ").lacks("mail-54");
+                browser.click("mail-0")
+                        .shows("at com.acme.Checkout", "retry Checkout.mail mail-0")
+                        .screenshot("troubled-run");
+                browser.click("All runs").shows("transfer-19 Checkout.transfer 1 retrying");
+                Browser.eventually(() -> {
+                    browser.submit("search", "hang").click("Refresh").lacks("transfer-19");
+                    assertThat(browser.text())
+                            .contains(
+                                    "in label since",
+                                    "process " + shop.process().pid());
+                });
+                browser.click("Methods")
+                        .shows("Checkout.transfer")
+                        .lacks("RunShard")
+                        .lacks("StepAttempt")
+                        .lacks("Slot.");
+                browser.click("Objects").shows("The store has no objects");
+                retryIsNotOfferedAfterCompensation(shop);
+            }
+        }
+        try (Jvm console = Jvm.console(folder, "runs")) {
+            browser.driver.get(console.readLine());
+            browser.shows("55 runs of Checkout.mail have failed").click("Workflows");
+            browser.shows("hanging Checkout.label 1 no owner").screenshot("troubled-stopped");
+        }
+    }
+
+    private void retryIsNotOfferedAfterCompensation(Jvm shop) throws IOException {
+        PrintWriter ignored = new PrintWriter(new StringWriter());
+        String pid = String.valueOf(shop.process().pid());
+        assertThat(Reknit.run(ignored, ignored, "runs", pid, "retry", "--state=blocked"))
+                .isZero();
+        assertThat(shop.ask("stuck")).isEqualTo("FAILED");
+        browser.click("Workflows")
+                .shows("newest first")
+                .submit("search", "stuck")
+                .click("stuck");
+        browser.shows("delete Checkout.place stuck").lacks("retry Checkout.place");
+    }
+
     private void damagedStore() throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve("carts"))) {
             for (Path each : files.toList()) {
@@ -266,7 +327,10 @@ class PagesTest {
             sharedRuns(encrypted);
             try (Jvm console = Jvm.console(folder, encrypted.url())) {
                 browser.driver.get(console.readLine());
-                browser.click("Workflows").click("stuck").shows("k1", "--key-file");
+                browser.click("Workflows")
+                        .click("stuck")
+                        .shows("charge failure", "--key-file")
+                        .lacks("unavailable");
             }
         }
     }

@@ -34,11 +34,13 @@ class RunsCommandTest {
             assertThat(runs(1, pid, "--json")).hasLineCount(4).isEqualTo(runs(1, store, "--json"));
             assertThat(runs(0, pid, "--state failed")).contains("declined").doesNotContain("stuck");
             assertThat(runs(1, store, "show Checkout.place stuck"))
-                    .containsPattern("failure +2 +charge .*IllegalStateException")
+                    .containsPattern("failure +2 +charge .*IllegalStateException: unavailable")
+                    .contains("at com.acme.Checkout.failIfBroken")
                     .isEqualTo(runs(1, pid, "show Checkout.place stuck"));
 
             retries(shop, pid);
             endings(shop, pid);
+            bulk(shop, pid);
             runs(0, pid, "pause");
             assertThat(runs(3, pid, "--store other")).contains("--store: default");
         }
@@ -55,7 +57,11 @@ class RunsCommandTest {
             SharedStore encrypted = SharedStore.configure(server, folder, true);
             operate(encrypted);
             assertThat(runs(0, encrypted.url(), "list")).contains("declined");
-            assertThat(runs(3, encrypted.url(), "show Checkout.place declined")).contains("k1", "--key-file");
+            assertThat(runs(0, encrypted.url(), "show Checkout.place declined")).contains("done");
+            assertThat(runs(0, encrypted.url(), "show Checkout.transfer transfer-0"))
+                    .contains("IOException", "--key-file")
+                    .doesNotContain("bank");
+            assertThat(runs(0, encrypted, "show Checkout.transfer transfer-0")).contains("the bank is down");
             assertThat(runs(
                             3,
                             encrypted.url(),
@@ -84,6 +90,7 @@ class RunsCommandTest {
             runs(0, store, "resume");
             retries(shop, store);
             endings(shop, store);
+            bulk(shop, store);
         }
         runs(0, store, "delete Checkout.place stuck");
         assertThat(runs(0, store, "list")).contains("done", "abandoned").doesNotContain("stuck", "paused");
@@ -118,9 +125,29 @@ class RunsCommandTest {
         assertThat(runs(3, place, "show Checkout.place preorder-1")).contains("There is no run");
     }
 
+    private static void bulk(Jvm shop, Object place) throws IOException {
+        shop.ask("trouble");
+        Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            assertThat(runs(0, place, "list Checkout.mail --state failed --since 1h --json"))
+                    .hasLineCount(55)
+                    .contains("the customer has no address");
+            assertThat(runs(0, place, "list Checkout.transfer --state waiting").lines())
+                    .filteredOn(each -> each.contains("attempt 1 of transfer has failed"))
+                    .hasSize(20);
+            assertThat(runs(0, place, "--key-contains hang"))
+                    .contains("in label since", "process " + shop.process().pid());
+        });
+        assertThat(runs(0, place, "delete Checkout.mail --state failed --key-contains l-1"))
+                .contains("delete 11 runs");
+        assertThat(runs(0, place, "delete Checkout.transfer --state waiting")).contains("0 runs. Skipped 20");
+        assertThat(runs(0, place, "retry Checkout.mail --state failed --json")).contains("\"changed\":44");
+    }
+
     @Test
     void argumentsThatDoNotFitTheAction_areRejected() {
         assertThat(runs(2, folder, "cancel Checkout.place")).contains("needs the NAME and KEY");
+        assertThat(runs(2, folder, "cancel Checkout.place A --state failed")).contains("cannot be combined");
+        assertThat(runs(2, folder, "--since yesterday")).contains("not a duration");
         assertThat(runs(2, folder, "pause Checkout.place")).contains("whole store");
         assertThat(runs(2, folder, "--store other")).contains("only to a process");
     }

@@ -396,8 +396,8 @@ final class WorkflowCases {
         void call() throws Opaque, Tolerant, Saved, Second {}
 
         @Workflow
-        @Expect("warning: @Workflow: will not catch Opaque from the step call, because its constructors need values"
-                + " that are not recorded; catch it inside the step, or catch StepFailedException")
+        @Expect("warning: @Workflow: will not catch Opaque from the step call, because one of its fields"
+                + " cannot be recorded; catch it inside the step, or catch StepFailedException")
         boolean missed() throws Exception {
             try {
                 call();
@@ -408,8 +408,8 @@ final class WorkflowCases {
         }
 
         @Workflow
-        @Expect("warning: @Workflow: will not catch Opaque from the step call, because its constructors need values"
-                + " that are not recorded; catch it inside the step, or catch StepFailedException")
+        @Expect("warning: @Workflow: will not catch Opaque from the step call, because one of its fields"
+                + " cannot be recorded; catch it inside the step, or catch StepFailedException")
         boolean missedBySuperclass() throws Exception {
             try {
                 call();

@@ -27,6 +27,7 @@ public final class RecordedInputs {
     private long nanos;
 
     private boolean hasNanos;
+    private boolean timeRead;
     private long seed;
 
     /** Null until somebody asks, unless the log has it. */
@@ -110,7 +111,13 @@ public final class RecordedInputs {
     }
 
     public long millis() {
+        timeRead = true;
         return millis;
+    }
+
+    /** Returns whether {@link #millis} or {@link #nanoTime} was called. */
+    public boolean wasTimeRead() {
+        return timeRead;
     }
 
     /** As {@link System#nanoTime} had it; to the millisecond if nobody has asked, since reading it takes longer than all else here. */
@@ -137,6 +144,7 @@ public final class RecordedInputs {
     }
 
     public long nanoTime() {
+        timeRead = true;
         if (!hasNanos) {
             nanos = System.nanoTime();
             hasNanos = true;

@@ -1,0 +1,42 @@
+package dev.reknit.workflow;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Some runs of the stores whose workflows this process serves. Each condition returns a narrower selection. Immutable.
+ *
+ * <pre>{@code
+ * long retried = Workflows.runs().named("Shop.place").inState(RunState.FAILED).retry();
+ * }</pre>
+ *
+ * <p>An action changes one run at a time, skips those whose state does not allow it, and returns how many it changed.
+ */
+public interface RunSelection {
+    /** Selects the runs of one workflow, in all its versions. */
+    RunSelection named(String workflow);
+
+    /** Selects the runs in one state. */
+    RunSelection inState(RunState state);
+
+    /** Selects the runs whose key contains a string. */
+    RunSelection keyContaining(String part);
+
+    /** Selects the runs whose latest record is not older than a time. */
+    RunSelection changedSince(Instant time);
+
+    /** Returns the most recently started runs, newest first. */
+    List<WorkflowRun> list(int limit);
+
+    /** Applies {@link WorkflowRun#retry}. */
+    long retry();
+
+    /** Applies {@link WorkflowRun#cancel}. */
+    long cancel();
+
+    /** Applies {@link WorkflowRun#abandon}. */
+    long abandon();
+
+    /** Applies {@link WorkflowRun#delete}. */
+    long delete();
+}

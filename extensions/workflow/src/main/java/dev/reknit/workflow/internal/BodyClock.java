@@ -1,0 +1,70 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.runtime.journal.WorkflowBody;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time and randomness of a body, which stand still between two steps or waits. Beyond the history, the time is that
+ * at which the body really continues. If the body reads it, it is recorded before anything can depend on it. So a history
+ * that ends without such a record has not used a time yet, and a body that ignores the clock writes nothing.
+ */
+final class BodyClock {
+    private final RunStore store;
+    private final Replay history;
+    private final byte[] seed;
+
+    /** Whether a733de17 has started the run. It used the time of the latest record, without recording that. */
+    private final boolean legacy;
+
+    private @Nullable Runnable leave;
+    private int position;
+    private long time;
+    private boolean recorded;
+    private boolean read;
+
+    BodyClock(RunStore store, Replay history, byte[] seed, boolean legacy) {
+        this.store = store;
+        this.history = history;
+        this.seed = seed;
+        this.legacy = legacy;
+    }
+
+    /**
+     * Lets the body continue after a position.
+     *
+     * @param latest the time for a replay that finds no record of it
+     * @param afterWait false if a step has just ended, or an earlier execution has begun the body
+     */
+    void enter(int at, long latest, boolean afterWait) {
+        StoredRecord record = history.take(Kind.CLOCK, at);
+        recorded = record != null || !history.isOver() || (legacy && !afterWait && history.isAtStoredEnd());
+        time = record != null ? record.time() : recorded ? latest : Math.max(latest, store.now());
+        position = at;
+        read = false;
+        leave = WorkflowBody.enter(time, seed, at);
+    }
+
+    void leave() {
+        if (leave != null) {
+            read = WorkflowBody.hasReadTime();
+            leave.run();
+            leave = null;
+        }
+    }
+
+    /** Returns, once, the record for a time that the body has read; null if none is needed. */
+    @Nullable
+    StoredRecord takeRecord() {
+        if (!read || recorded) {
+            return null;
+        }
+        recorded = true;
+        return new StoredRecord(history.size(), position, Kind.CLOCK, "", time, 0, "", new byte[0]);
+    }
+
+    /** Returns the time from which a wait counts, since the body may have computed its length from the clock. */
+    long waitStart() {
+        return read ? time : store.now();
+    }
+}

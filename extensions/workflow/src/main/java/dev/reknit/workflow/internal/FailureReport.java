@@ -1,0 +1,78 @@
+package dev.reknit.workflow.internal;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An exception as text, which an operator can read without its classes. It is stored in a payload, so that it is
+ * encrypted with the store, as an array that begins like those of {@link LegacyFailures}.
+ *
+ * @param trace the stack trace with its causes; empty if it was not recorded
+ */
+record FailureReport(String type, @Nullable String message, String trace) {
+    /** The index of the serialized exception in the array. */
+    static final int STATE = 5;
+
+    private static final int TRACE = 4;
+    private static final int MAX_MESSAGE = 16_384;
+    private static final int MAX_TRACE = 32_768;
+    private static final int MAX_LINE = 1_000;
+    private static final int MAX_FRAMES = 60;
+
+    static FailureReport of(Throwable failure, boolean withTrace) {
+        return new FailureReport(failure.getClass().getName(), message(failure), withTrace ? trace(failure) : "");
+    }
+
+    /** Returns the report in a record; null if it has none. */
+    static @Nullable FailureReport in(StoredRecord record) {
+        int from = switch (record.kind()) {
+            case FAILURE -> Fingerprint.BYTES;
+            case ATTEMPT -> Fingerprint.BYTES + Long.BYTES;
+            case UNDO, END, BLOCK -> 0;
+            default -> Integer.MAX_VALUE;
+        };
+        if (record.error().isEmpty() || record.payload().length <= from) {
+            return null;
+        }
+        Object[] parts = Values.PLAIN.decodeArray(record.payload(), from);
+        return new FailureReport(
+                (String) parts[0], (String) parts[1], parts.length > TRACE ? (String) parts[TRACE] : "");
+    }
+
+    static @Nullable String message(Throwable failure) {
+        String message = failure.getMessage();
+        return message == null ? null : cut(message, MAX_MESSAGE);
+    }
+
+    /** Shortens each exception of the chain, so that the root cause fits. */
+    private static String trace(Throwable failure) {
+        StringWriter full = new StringWriter();
+        failure.printStackTrace(new PrintWriter(full));
+        StringBuilder trace = new StringBuilder();
+        int frames = 0;
+        for (String line : full.toString().lines().toList()) {
+            frames = line.stripLeading().startsWith("at ") ? frames + 1 : 0;
+            if (frames <= MAX_FRAMES + 1) {
+                trace.append(frames > MAX_FRAMES ? "\t..." : cut(line, MAX_LINE))
+                        .append('\n');
+            }
+        }
+        return cut(trace.toString(), MAX_TRACE);
+    }
+
+    private static String cut(String text, int length) {
+        return text.length() <= length ? text : text.substring(0, length);
+    }
+
+    /** Returns the message, or an empty string. */
+    String text() {
+        return Objects.toString(message, "");
+    }
+
+    byte[] encode(byte @Nullable [] state) {
+        return Values.PLAIN.encode(new @Nullable Object[] {type, message, null, new LinkedHashMap<>(), trace, state});
+    }
+}

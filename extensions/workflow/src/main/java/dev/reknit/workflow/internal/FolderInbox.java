@@ -1,0 +1,98 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.Delivery;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunShard.Letter;
+import dev.reknit.workflow.internal.RunStore.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of a folder store, each in the shard of its run. Inserting a message and releasing a run both look for
+ * the other under the shard's lock, so no wake-up is lost.
+ */
+record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
+    @Override
+    public Delivery send(Message message) {
+        RunShard shard = store.shard(message.key());
+        String id = FolderRunStore.id(message.name(), message.key());
+        StoredRun run = store.find(message.name(), message.key());
+        boolean joins = Engines.inOwnTransaction();
+        boolean isNew = store.staging.send(
+                shard.number,
+                Letter.of(message),
+                () -> !store.staging.replaces(id)
+                        && (joins
+                                ? store.read(shard, locked -> locked.hasLetter(id, message.id()))
+                                : shard.read(() -> shard.hasLetter(id, message.id()))));
+        if (!isNew) {
+            return Delivery.DUPLICATE;
+        }
+        return run != null && run.state().hasEnded() ? Delivery.RUN_ENDED : Delivery.ACCEPTED;
+    }
+
+    void insert(Letter letter) {
+        RunShard shard = store.shard(letter.key());
+        String id = FolderRunStore.id(letter.name(), letter.key());
+        shard.addLetter(id, letter);
+        StoredRun run = shard.get(id);
+        if (run != null
+                && run.state() == RunState.WAITING
+                && run.reason().equals(StoredRun.RECEIVING + letter.topic())) {
+            store.wake(shard, run);
+        }
+    }
+
+    @Override
+    public @Nullable Message next(StoredRun run, String topic, long sentBy, Set<UUID> received) {
+        return store.read(
+                        store.shard(run.key()),
+                        shard -> Optional.ofNullable(shard.firstLetter(
+                                FolderRunStore.id(run.name(), run.key()),
+                                each -> each.topic().equals(topic)
+                                        && each.sent() <= sentBy
+                                        && !received.contains(each.id()))))
+                .map(Letter::toMessage)
+                .orElse(null);
+    }
+
+    @Override
+    public boolean wakeReceivers() {
+        return false;
+    }
+
+    @Override
+    public int purge(int limit) {
+        long now = store.now();
+        int purged = 0;
+        for (RunShard each : store.shards) {
+            List<Letter> early = new ArrayList<>();
+            store.read(each, shard -> {
+                shard.forEachEarlyLetter(early::add);
+                return true;
+            });
+            List<Letter> expired = early.stream()
+                    .filter(letter -> letter.expires() <= now)
+                    .limit(limit - purged)
+                    .toList();
+            if (!expired.isEmpty()) {
+                purged += store.change(each, shard -> remove(shard, expired));
+            }
+        }
+        return purged;
+    }
+
+    private static int remove(RunShard shard, List<Letter> expired) {
+        for (Letter each : expired) {
+            String id = FolderRunStore.id(each.name(), each.key());
+            if (shard.get(id) == null) {
+                shard.removeLetter(id, each.id());
+            }
+        }
+        return expired.size();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.internal.RunReader.Query;
+import dev.reknit.workflow.internal.RunStore.Row;
+import dev.reknit.workflow.internal.RunStore.SlowStep;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The operator's view of a folder store. Its only owner is this process, so the slow steps stay in memory. */
+final class FolderIndex implements RunStore.Index {
+    private final FolderRunStore store;
+    private volatile Map<UUID, SlowStep> slow = Map.of();
+
+    FolderIndex(FolderRunStore store) {
+        this.store = store;
+    }
+
+    @Override
+    public List<Row> search(Query query, int limit) {
+        NavigableMap<RunReader.Run, Row> page = new TreeMap<>(query.order());
+        for (RunShard each : store.shards) {
+            store.read(each, shard -> {
+                shard.forEach(run -> {
+                    RunReader.Run view = RunViews.of(run);
+                    RunShard.Entry last = shard.last(run);
+                    if (query.matches(view, last == null ? run.created() : last.time())
+                            && (page.size() < limit || page.higherKey(view) != null)) {
+                        page.put(view, row(shard, run));
+                        if (page.size() > limit) {
+                            page.pollLastEntry();
+                        }
+                    }
+                });
+                return true;
+            });
+        }
+        return List.copyOf(page.values());
+    }
+
+    @Override
+    public @Nullable Row find(String name, String key) {
+        return store.read(
+                        store.shard(key),
+                        shard -> Optional.ofNullable(shard.get(FolderRunStore.id(name, key)))
+                                .map(run -> row(shard, run)))
+                .orElse(null);
+    }
+
+    private Row row(RunShard shard, StoredRun run) {
+        RunShard.Entry last = shard.last(run);
+        boolean owned = store.isOwned(shard, run);
+        SlowStep step = slow.get(run.id());
+        return new Row(
+                run,
+                last == null ? null : last.toRecord(),
+                owned ? "process " + ProcessHandle.current().pid() : "",
+                owned && step != null && step.epoch() == run.epoch() ? step : null);
+    }
+
+    @Override
+    public List<StoredRecord> records(StoredRun run) {
+        return store.history(run);
+    }
+
+    @Override
+    public void publish(Set<SlowStep> steps) {
+        slow = steps.stream()
+                .collect(Collectors.toMap(
+                        SlowStep::run, each -> each, (one, other) -> one.epoch() > other.epoch() ? one : other));
+    }
+}

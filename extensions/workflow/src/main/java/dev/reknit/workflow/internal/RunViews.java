@@ -1,0 +1,127 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.RunReader.Activity;
+import dev.reknit.workflow.internal.RunReader.Detail;
+import dev.reknit.workflow.internal.RunReader.Entry;
+import dev.reknit.workflow.internal.RunReader.Run;
+import dev.reknit.workflow.internal.RunReader.Summary;
+import dev.reknit.workflow.internal.RunStore.Count;
+import dev.reknit.workflow.internal.RunStore.Row;
+import dev.reknit.workflow.internal.RunStore.SlowStep;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Converts stored runs and records into the types of {@link RunReader}. */
+final class RunViews {
+    private static final int PAGE = 10_000;
+    private static final String ENCRYPTED = "(encrypted; pass --key-file or --key-variable)";
+
+    private RunViews() {}
+
+    static Run of(StoredRun run) {
+        return new Run(
+                run.name(),
+                run.key(),
+                run.version(),
+                run.state(),
+                run.created(),
+                run.due(),
+                run.cancelled(),
+                run.reason());
+    }
+
+    static Entry of(StoredRecord record) {
+        return new Entry(
+                record.position(),
+                record.kind().name(),
+                record.name(),
+                record.time(),
+                record.attempt(),
+                record.error());
+    }
+
+    static Detail detail(StoredRecord record) {
+        if (!record.error().isEmpty() && record.payload().length == 0 && record.kind() != Kind.UNDO) {
+            return new Detail(of(record), ENCRYPTED, "");
+        }
+        FailureReport report = FailureReport.in(record);
+        return report == null ? new Detail(of(record), "", "") : new Detail(of(record), report.text(), report.trace());
+    }
+
+    static Summary summary(Row row) {
+        StoredRun run = row.run();
+        StoredRecord last = row.last();
+        if (last == null) {
+            return withoutRecords(of(run));
+        }
+        Activity activity = activity(row, last.kind());
+        SlowStep slow = run.isActive() ? row.step() : null;
+        boolean explains = activity == Activity.RETRYING
+                || run.state() == RunState.FAILED
+                || (run.state() == RunState.BLOCKED && last.kind() == Kind.BLOCK);
+        String step = switch (activity) {
+            case RETRYING -> last.name();
+            case RECEIVING -> last.name().substring(StoredRun.RECEIVING.length());
+            default -> "";
+        };
+        return new Summary(
+                of(run),
+                activity,
+                last.time(),
+                slow == null ? step : slow.name(),
+                slow == null ? 0 : slow.since(),
+                activity == Activity.RETRYING ? last.attempt() : 0,
+                explains ? last.error() : "",
+                explains ? detail(last).message() : "",
+                row.owner());
+    }
+
+    private static Activity activity(Row row, Kind last) {
+        StoredRun run = row.run();
+        boolean parked = run.state() == RunState.WAITING
+                || (run.state() == RunState.UNDOING && run.reason().equals(StoredRun.RETRYING));
+        if (!run.isActive()) {
+            return Activity.NONE;
+        }
+        if (!parked && row.owner().isEmpty()) {
+            return Activity.STRANDED;
+        }
+        if (last == Kind.ATTEMPT) {
+            return Activity.RETRYING;
+        }
+        if (row.step() == null && (last == Kind.SLEEP || last == Kind.AWAIT)) {
+            return last == Kind.SLEEP ? Activity.SLEEPING : Activity.RECEIVING;
+        }
+        return parked ? Activity.QUEUED : Activity.EXECUTING;
+    }
+
+    static Summary withoutRecords(Run run) {
+        return new Summary(run, Activity.NONE, run.created(), "", 0, 0, "", "", "");
+    }
+
+    static Stream<Run> all(RunReader reader) {
+        return Stream.iterate(reader.list(null, null, "", "", PAGE), page -> !page.isEmpty(), page -> {
+                    Run last = page.get(page.size() - 1);
+                    return reader.list(null, null, last.name(), last.key(), PAGE);
+                })
+                .flatMap(List::stream);
+    }
+
+    static List<Count> count(Stream<Run> runs) {
+        Map<String, Count> counts = new TreeMap<>();
+        runs.forEach(run -> counts.merge(
+                run.name() + "#" + run.version() + run.state(),
+                new Count(run.name(), run.version(), run.state(), 1, run.due()),
+                (sum, one) -> new Count(
+                        sum.name(),
+                        sum.version(),
+                        sum.state(),
+                        sum.runs() + 1,
+                        Math.min(sum.oldestDue(), one.oldestDue()))));
+        return List.copyOf(counts.values());
+    }
+}

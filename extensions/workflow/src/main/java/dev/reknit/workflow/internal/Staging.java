@@ -1,0 +1,117 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.runtime.atomic.AtomicUnit;
+import dev.reknit.runtime.state.InstanceLock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back the new runs and messages of a transaction in a folder store until it commits. Until then, it locks only
+ * their keys and ids. Shards are locked last and in ascending order, so an open transaction delays no other run, and two transactions
+ * cannot deadlock over shards. Thread-safe.
+ */
+final class Staging {
+    private final Map<String, StagingSlot> slots = new ConcurrentHashMap<>();
+    private final Map<AtomicUnit, List<StagingSlot>> byTransaction = new ConcurrentHashMap<>();
+    private final Consumer<StagingSlot.Start> insertRun;
+    private final Consumer<RunShard.Letter> insertLetter;
+
+    /** Takes the actions that insert a run and a message into their shard. */
+    Staging(Consumer<StagingSlot.Start> insertRun, Consumer<RunShard.Letter> insertLetter) {
+        this.insertRun = insertRun;
+        this.insertLetter = insertLetter;
+    }
+
+    /**
+     * Starts a run unless its key is in use.
+     *
+     * @param existing looks up the run that has the key
+     * @return the run that has the key now
+     */
+    StoredRun start(String id, int shard, StagingSlot.Start start, Supplier<@Nullable StoredRun> existing) {
+        return inSlot(id, shard, slot -> {
+            StoredRun found = existing.get();
+            if (found != null && !found.equals(start.replaced())) {
+                return found;
+            }
+            slot.set(start, null);
+            staged().add(slot);
+            return start.run();
+        });
+    }
+
+    /** Sends a message, and returns false instead if its id is in use. */
+    boolean send(int shard, RunShard.Letter letter, BooleanSupplier exists) {
+        return inSlot(letter.id().toString(), shard, slot -> {
+            if (slot.letter() != null || exists.getAsBoolean()) {
+                return false;
+            }
+            slot.set(null, letter);
+            staged().add(slot);
+            return true;
+        });
+    }
+
+    private <T> T inSlot(String id, int shard, Function<StagingSlot, T> work) {
+        StagingSlot slot = slots.compute(id, (any, known) -> {
+            StagingSlot used = known == null ? new StagingSlot(shard) : known;
+            used.users++;
+            return used;
+        });
+        try {
+            return slot.locked(() -> work.apply(slot));
+        } finally {
+            Engines.afterTransaction(() -> slots.computeIfPresent(id, (any, used) -> --used.users == 0 ? null : used));
+        }
+    }
+
+    private List<StagingSlot> staged() {
+        return byTransaction.computeIfAbsent(Objects.requireNonNull(AtomicUnit.current()), transaction -> {
+            transaction.defer(() -> insertUpTo(Integer.MAX_VALUE));
+            Engines.afterTransaction(() -> byTransaction.remove(transaction));
+            return new ArrayList<>();
+        });
+    }
+
+    /** Returns the start that this thread's transaction has staged for a key; null if there is none. */
+    StagingSlot.@Nullable Start find(String id) {
+        StagingSlot slot = slots.get(id);
+        return slot != null && InstanceLock.of(slot).isHeldByCurrentThread() ? slot.start() : null;
+    }
+
+    /** Returns whether this thread's transaction replaces the run of a key, and so deletes its messages. */
+    boolean replaces(String id) {
+        StagingSlot.Start start = find(id);
+        return start != null && start.replaced() != null;
+    }
+
+    /** Inserts this thread's runs and messages of a shard and of all lower ones. A transaction calls it before it locks that shard. */
+    void insertUpTo(int shard) {
+        AtomicUnit transaction = AtomicUnit.current();
+        List<StagingSlot> staged = transaction == null ? null : byTransaction.get(transaction);
+        if (staged == null) {
+            return;
+        }
+        staged.sort(Comparator.comparingInt(each -> each.shard));
+        for (StagingSlot each : staged) {
+            StagingSlot.Start start = each.start();
+            RunShard.Letter letter = each.letter();
+            if (start != null && each.shard <= shard) {
+                insertRun.accept(start);
+                each.set(null, null);
+            } else if (letter != null && each.shard <= shard) {
+                insertLetter.accept(letter);
+                each.set(null, null);
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.Atomic;
+import dev.reknit.Checkpointed;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The lock of a run's key or a message's id, and what the lock's transaction has staged under it. A rollback empties it. */
+final class StagingSlot {
+    final int shard;
+
+    /** The number of calls that hold or await the lock. Guarded by the map of slots. */
+    transient int users;
+
+    private @Nullable Start start;
+    private RunShard.@Nullable Letter letter;
+
+    /**
+     * A run with its first record.
+     *
+     * @param replaced the ended run whose key it takes; null if the key is free
+     */
+    record Start(
+            StoredRun run, RunShard.Entry entry, @Nullable StoredRun replaced) {}
+
+    StagingSlot(int shard) {
+        this.shard = shard;
+    }
+
+    /** Locks it until the surrounding transaction ends, or else for the work. */
+    @Atomic
+    <T> T locked(Supplier<T> work) {
+        return work.get();
+    }
+
+    @Nullable
+    Start start() {
+        return start;
+    }
+
+    RunShard.@Nullable Letter letter() {
+        return letter;
+    }
+
+    @Checkpointed
+    void set(@Nullable Start newStart, RunShard.@Nullable Letter newLetter) {
+        start = newStart;
+        letter = newLetter;
+    }
+}

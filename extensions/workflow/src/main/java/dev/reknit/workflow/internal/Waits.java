@@ -1,0 +1,205 @@
+package dev.reknit.workflow.internal;
+
+import dev.reknit.workflow.Workflows;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRecord.Kind;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The sleeps, retry delays and waits for messages of one execution. */
+final class Waits {
+    private static final long MAX_THREAD_WAIT_MILLIS = 10_000;
+    private static final String SLEEP = "Workflows.sleep";
+    private static final int ID_BYTES = 16;
+
+    private final Execution execution;
+    private final Operation workflow;
+    private final Set<UUID> received = new HashSet<>();
+
+    /** The position of the latest wait for a message that has timed out; otherwise -1. */
+    private int timedOut = -1;
+
+    Waits(Execution execution, Operation workflow) {
+        this.execution = execution;
+        this.workflow = workflow;
+    }
+
+    void sleep(Duration duration) {
+        long millis = millis(duration);
+        int position = execution.nextPosition();
+        StoredRecord record = replay(position, SLEEP);
+        long due = dueIn(record != null ? record : begin(position, Kind.SLEEP, SLEEP, execution.waitStart() + millis));
+        if (execution.isLive()) {
+            await(due, "", Workflows.class, "sleep");
+        }
+        // Once the sleep is over, the next step may have begun. It handles the cancellation, so that it is undone.
+        if (!execution.isLive() || execution.now() < due) {
+            execution.checkCancel();
+        }
+        execution.continueAfterWait(due);
+    }
+
+    <T> Optional<T> receive(String topic, Class<T> type, Duration timeout) {
+        long millis = millis(timeout);
+        String name = StoredRun.RECEIVING + topic;
+        int position = execution.nextPosition();
+        long due = execution.waitStart() + millis;
+        StoredRecord record = replay(position, name);
+        boolean begun = record != null && record.kind() == Kind.AWAIT;
+        if (record != null && begun) {
+            due = dueIn(record);
+            record = replay(position, name);
+        }
+        Values values = workflow.valuesOf(type);
+        if (record == null) {
+            Message message = awaitMessage(position, topic, due, begun);
+            byte[] payload = message == null ? new byte[0] : withId(message);
+            record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
+            if (message != null) {
+                Object unused = decode(record, type, values); // Blocks before a message of another type is consumed.
+            }
+            execution.append(record);
+        }
+        T value = null;
+        if (record.kind() == Kind.MESSAGE) {
+            ByteBuffer id = ByteBuffer.wrap(record.payload());
+            received.add(new UUID(id.getLong(), id.getLong()));
+            value = decode(record, type, values);
+        } else {
+            timedOut = position;
+        }
+        execution.continueAfterWait(record.time());
+        return Optional.ofNullable(value);
+    }
+
+    boolean hasTimedOutAt(int position) {
+        return timedOut == position;
+    }
+
+    private static byte[] withId(Message message) {
+        return ByteBuffer.allocate(ID_BYTES + message.payload().length)
+                .putLong(message.id().getMostSignificantBits())
+                .putLong(message.id().getLeastSignificantBits())
+                .put(message.payload())
+                .array();
+    }
+
+    @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
+    private <T> @Nullable T decode(StoredRecord record, Class<T> type, Values values) {
+        try {
+            return (T) Failures.boxed(type).cast(values.decode(record.payload(), ID_BYTES));
+        } catch (RuntimeException unreadable) {
+            throw execution.misfit("the " + record.name() + " is not a " + type.getName(), unreadable);
+        }
+    }
+
+    /** Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. */
+    private @Nullable Message awaitMessage(int position, String topic, long due, boolean begun) {
+        execution.checkLive();
+        String name = StoredRun.RECEIVING + topic;
+        for (boolean recorded = begun; ; recorded = true) {
+            execution.checkCancel();
+            boolean expired = execution.now() >= due; // Before the read, so that no message in time is missed.
+            Message message = next(topic, due);
+            if (message != null || expired) {
+                return message;
+            }
+            if (!recorded) {
+                begin(position, Kind.AWAIT, name, due);
+            }
+            if (!execution.isCancelled() && workflow.canUnwind(Workflows.class, "receive")) {
+                throw execution.park(due, name);
+            }
+            awaitOnThread(due, () -> next(topic, due) != null);
+        }
+    }
+
+    private @Nullable Message next(String topic, long due) {
+        RunStore store = execution.engine.store;
+        return execution
+                .stored(() -> Optional.ofNullable(store.inbox().next(execution.run, topic, due, received)))
+                .orElse(null);
+    }
+
+    private @Nullable StoredRecord replay(int position, String name) {
+        StoredRecord record = execution.replay(position, name, null);
+        if (record != null && record.kind() == Kind.CANCEL) {
+            throw execution.cancel();
+        }
+        return record;
+    }
+
+    private StoredRecord begin(int position, Kind kind, String name, long due) {
+        return execution.append(execution.record(position, kind, name, 0, null, bytes(due)));
+    }
+
+    /**
+     * Returns when a time has come or the run is cancelled. Halts instead if the wait is long and that is safe.
+     *
+     * @param reason of the waiting run
+     * @param called the method of the owner that the body has called
+     */
+    void await(long due, String reason, Class<?> owner, String called) {
+        execution.checkLive();
+        if (!execution.isCancelled()
+                && due - execution.now() > MAX_THREAD_WAIT_MILLIS
+                && (execution.isUndoing() || workflow.canUnwind(owner, called))) {
+            throw execution.park(due, reason);
+        }
+        awaitOnThread(due, () -> false);
+    }
+
+    private void awaitOnThread(long due, BooleanSupplier endsEarly) {
+        execution.checkOutcome(null);
+        if (!execution.isCancelled() && execution.now() < due) {
+            execution.engine.clearSuspect(execution.run);
+            Workers.Wait wait = Workers.beginWait();
+            try (wait) {
+                sleepUntil(due, endsEarly);
+            }
+            execution.checkOutcome(null);
+            execution.refresh();
+        }
+    }
+
+    private void sleepUntil(long due, BooleanSupplier endsEarly) {
+        long refreshed = execution.now();
+        while (!execution.isCancelled() && execution.now() < due) {
+            if (execution.now() - refreshed >= execution.engine.refreshMillis()) {
+                execution.refresh();
+                if (endsEarly.getAsBoolean()) {
+                    return;
+                }
+                refreshed = execution.now();
+                continue;
+            }
+            try {
+                execution.engine.sleep(due - execution.now());
+            } catch (InterruptedException interrupt) {
+                throw execution.suspend(0, interrupt);
+            }
+            execution.checkOutcome(null);
+        }
+    }
+
+    /** Rounds up, so that the body's clock has reached the time for which it has waited. */
+    private static long millis(Duration duration) {
+        long millis = Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(duration), Execution.FOREVER_MILLIS));
+        return duration.isNegative() || duration.getNano() % 1_000_000 == 0 ? millis : millis + 1;
+    }
+
+    private static long dueIn(StoredRecord record) {
+        return ByteBuffer.wrap(record.payload()).getLong();
+    }
+
+    private static byte[] bytes(long time) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(time).array();
+    }
+}

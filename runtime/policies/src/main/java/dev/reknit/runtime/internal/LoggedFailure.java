@@ -1,0 +1,32 @@
+package dev.reknit.runtime.internal;
+
+import dev.reknit.runtime.event.Event;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An exception that the log prints with an event, because no caller receives it. Events retain no application objects,
+ * so it is attached only while the event is published.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public record LoggedFailure(Event event, @Nullable Throwable failure) {
+    private static final ThreadLocal<@Nullable LoggedFailure> CURRENT = new ThreadLocal<>();
+
+    /** Runs the task that publishes the event. */
+    public void during(Runnable publication) {
+        LoggedFailure outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            publication.run();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    /** Returns the exception of an event that this thread is publishing; null if it has none. */
+    @SuppressWarnings("ReferenceEquality") // An equal event may have another exception.
+    public static @Nullable Throwable of(Event event) {
+        LoggedFailure current = CURRENT.get();
+        return current != null && current.event == event ? current.failure : null;
+    }
+}
