@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -31,6 +32,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** Runs in a shared store whose database fails or is unreachable. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(180)
+@Tag("integration")
 class WorkflowOutageTest {
     private static PostgresServer server;
 

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** Processes that serve workflows while they are killed, paused and terminated. */
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @org.junit.jupiter.api.Timeout(1200)
+@Tag("integration")
 class WorkflowProcessesTest {
     private static final int RUNS = 10_000;
     private static final int BATCH = RUNS / 8;

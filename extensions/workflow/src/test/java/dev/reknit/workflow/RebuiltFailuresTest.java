@@ -1,13 +1,19 @@
 package dev.reknit.workflow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.reknit.workflow.internal.FailureCodec;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.List;
@@ -82,7 +88,7 @@ class RebuiltFailuresTest extends FolderFixture {
             throw failure;
         })));
         script.run("k" + keys.incrementAndGet(), 1);
-        assertThat(seen.get()).isNotSameAs(failure);
+        assertThat(seen.get() != failure).as("a copy").isTrue();
         return seen.get();
     }
 
@@ -129,6 +135,43 @@ class RebuiltFailuresTest extends FolderFixture {
         Throwable seen = recorded(new IOException("outer", opaque));
         assertThat(seen).isInstanceOf(IOException.class).cause().isInstanceOf(StepFailedException.class);
         assertThat(((SQLException) seen.getCause().getCause()).getSQLState()).isEqualTo("08006");
+    }
+
+    @Test
+    void exceptionWhoseClassWasEdited_isRestored_andOneWhoseClassIsGoneIsNotGuessed() throws Exception {
+        try (URLClassLoader before = compile("before", "");
+                URLClassLoader after = compile("after", "int added; public void method() {}")) {
+            Throwable failure =
+                    (Throwable) before.loadClass("Declined").getConstructor().newInstance();
+            assertThat(FailureCodec.copy(failure, before, after))
+                    .hasMessage("code 7")
+                    .extracting(each -> each.getClass().getClassLoader())
+                    .isSameAs(after);
+            assertThatThrownBy(
+                            () -> FailureCodec.copy(failure, before, getClass().getClassLoader()))
+                    .hasMessageContaining("ClassNotFoundException: Declined");
+        }
+    }
+
+    private URLClassLoader compile(String version, String members) throws IOException {
+        Path folder = Files.createDirectory(root.resolve(version));
+        String source = "public class Declined extends Exception { int code = 7; " + members
+                + " public String getMessage() { return \"code \" + code; } }";
+        Javac.compile(Files.writeString(folder.resolve("Declined.java"), source), folder.toString());
+        return new URLClassLoader(new URL[] {folder.toUri().toURL()});
+    }
+
+    @Test
+    void exceptionWithABrokenMessage_isRecorded() throws Exception {
+        Exception broken = new Exception() {
+            @Override
+            public String getMessage() {
+                throw new IllegalStateException();
+            }
+        };
+        assertThat(recorded(broken))
+                .isInstanceOf(StepFailedException.class)
+                .hasMessageContaining("getMessage() has thrown");
     }
 
     @Test

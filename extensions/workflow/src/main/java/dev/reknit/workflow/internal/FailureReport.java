@@ -1,22 +1,29 @@
 package dev.reknit.workflow.internal;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Objects;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An exception as text, which an operator can read without its classes. It is stored in a payload, so that it is
- * encrypted with the store, as an array that begins like those of {@link LegacyFailures}.
+ * encrypted with the store, as an array that begins like those of {@link LegacyFailures}. Stack traces are
+ * compressed, because a folder store holds its failed runs in the heap.
  *
  * @param trace the stack trace with its causes; empty if it was not recorded
  */
 record FailureReport(String type, @Nullable String message, String trace) {
-    /** The index of the serialized exception in the array. */
-    static final int STATE = 5;
-
     private static final int TRACE = 4;
+    private static final int STATE = 5;
+    private static final int MAX_INFLATED = 1 << 20;
     private static final int MAX_MESSAGE = 16_384;
     private static final int MAX_TRACE = 32_768;
     private static final int MAX_LINE = 1_000;
@@ -39,18 +46,30 @@ record FailureReport(String type, @Nullable String message, String trace) {
         }
         Object[] parts = Values.PLAIN.decodeArray(record.payload(), from);
         return new FailureReport(
-                (String) parts[0], (String) parts[1], parts.length > TRACE ? (String) parts[TRACE] : "");
+                (String) parts[0],
+                (String) parts[1],
+                parts.length > TRACE ? new String(inflate(parts[TRACE]), StandardCharsets.UTF_8) : "");
     }
 
     static @Nullable String message(Throwable failure) {
-        String message = failure.getMessage();
-        return message == null ? null : cut(message, MAX_MESSAGE);
+        try {
+            String message = failure.getMessage();
+            return message == null ? null : cut(message, MAX_MESSAGE);
+        } catch (RuntimeException broken) {
+            return "(getMessage() has thrown " + broken.getClass().getName() + ")";
+        }
     }
 
     /** Shortens each exception of the chain, so that the root cause fits. */
     private static String trace(Throwable failure) {
         StringWriter full = new StringWriter();
-        failure.printStackTrace(new PrintWriter(full));
+        try {
+            failure.printStackTrace(new PrintWriter(full));
+        } catch (RuntimeException broken) {
+            full.append("(printStackTrace() has thrown ")
+                    .append(broken.getClass().getName())
+                    .append(")");
+        }
         StringBuilder trace = new StringBuilder();
         int frames = 0;
         for (String line : full.toString().lines().toList()) {
@@ -72,7 +91,36 @@ record FailureReport(String type, @Nullable String message, String trace) {
         return Objects.toString(message, "");
     }
 
+    /** Returns the payload, with the serialized exception if there is one. */
     byte[] encode(byte @Nullable [] state) {
-        return Values.PLAIN.encode(new @Nullable Object[] {type, message, null, new LinkedHashMap<>(), trace, state});
+        return Values.PLAIN.encode(new @Nullable Object[] {
+            type,
+            message,
+            null,
+            new LinkedHashMap<>(),
+            deflate(trace.getBytes(StandardCharsets.UTF_8)),
+            state == null ? null : deflate(state)
+        });
+    }
+
+    /** Returns the serialized exception in a decoded payload; null if a733de17 has written it. */
+    static byte @Nullable [] state(Object[] parts) {
+        return parts.length > STATE ? inflate(parts[STATE]) : null;
+    }
+
+    private static byte[] deflate(byte[] bytes) {
+        try (InputStream in = new DeflaterInputStream(new ByteArrayInputStream(bytes))) {
+            return in.readAllBytes();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    private static byte[] inflate(Object bytes) {
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream((byte[]) bytes))) {
+            return in.readNBytes(MAX_INFLATED);
+        } catch (IOException damaged) {
+            throw new UncheckedIOException(damaged);
+        }
     }
 }

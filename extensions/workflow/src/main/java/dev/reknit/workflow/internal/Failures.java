@@ -74,11 +74,12 @@ final class Failures {
      */
     static Throwable decode(byte[] bytes, int from, Values values) {
         Object[] parts = values.decodeArray(bytes, from);
-        if (parts.length <= FailureReport.STATE) {
+        byte[] state = FailureReport.state(parts);
+        if (state == null) {
             return LegacyFailures.rebuild(parts, values);
         }
         try {
-            return SerializedFailure.read((byte[]) parts[FailureReport.STATE], values);
+            return SerializedFailure.read(state, values);
         } catch (IOException changed) {
             throw new UncheckedIOException(changed);
         }

@@ -1,0 +1,14 @@
+package dev.reknit.workflow.internal;
+
+import java.util.stream.Stream;
+
+/** Gives tests access to the encoding of exceptions. */
+public final class FailureCodec {
+    private FailureCodec() {}
+
+    /** Records an exception with the classes of one deployment, and restores it with those of another. */
+    public static Throwable copy(Throwable failure, ClassLoader writer, ClassLoader reader) {
+        byte[] payload = Failures.encode(failure, new Values(writer, Stream.empty()));
+        return Failures.decode(payload, 0, new Values(reader, Stream.empty()));
+    }
+}
