@@ -102,10 +102,13 @@ final class RunsCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints a line of JSON for each run.")
     private boolean json;
 
+    private long earliest;
+
     @Override
     public Integer call() throws IOException {
         Long pid = store.pid();
         checkArguments(pid != null);
+        earliest = parseSince();
         if (pid != null) {
             try (LiveProcess process = LiveProcess.of(pid)) {
                 return operate(select(pid, process.workflows()));
@@ -146,17 +149,20 @@ final class RunsCommand implements Callable<Integer> {
         require(storeName == null || isProcess, "--store applies only to a process; append #NAME to a URL");
     }
 
-    private Query query() {
-        long earliest = 0;
-        if (since != null) {
-            try {
-                require(!since.matches("[\\d\\s]*"), "--since needs a unit, as in 30m or 1h");
-                earliest = System.currentTimeMillis() - Durations.parse(since, ChronoUnit.MILLIS, "--since");
-            } catch (IllegalArgumentException malformed) {
-                throw new ParameterException(
-                        spec.commandLine(), "--since " + Texts.quoted(since) + " is not a duration such as 30m or 1h.");
-            }
+    private long parseSince() {
+        if (since == null) {
+            return 0;
         }
+        require(!since.matches("[\\d\\s]*"), "--since needs a unit, as in 30m or 1h");
+        try {
+            return System.currentTimeMillis() - Durations.parse(since, ChronoUnit.MILLIS, "--since");
+        } catch (IllegalArgumentException malformed) {
+            throw new ParameterException(
+                    spec.commandLine(), "--since " + Texts.quoted(since) + " is not a duration such as 30m or 1h.");
+        }
+    }
+
+    private Query query() {
         return new Query(Objects.requireNonNullElse(name, ""), state, keyPart, earliest, false, false, null);
     }
 
