@@ -88,7 +88,8 @@ function listing({runs, hasMore}, selection, isLaterPage, action) {
   const last = runs.at(-1);
   return [
     table(runs, {
-      'Key': ({name, key}) => a({href: href('workflows', {store, name, key})}, key.trim() ? key : '(blank)'),
+      'Key': ({name, key}) =>
+        a({class: 'key', href: href('workflows', {store, name, key})}, key.trim() ? key : '(blank)'),
       'Workflow': each => each.name,
       '>Version': each => each.version,
       'State': stateBadge,
@@ -132,8 +133,8 @@ function timeline({run, records, omitted, actions}, action) {
         style: {marginLeft: share(each.from - rows[0].time), width: share(each.time - each.from)},
       })),
     }, 'The run has no records.'),
+    actions.map(verb => note(action(verb))),
     div({class: 'traces'}, traces.map(each => details({open: each === traces.at(-1)},
       summary(`Stack trace of ${step(each) || 'the run'}, ${dateTime(each.time)}`), pre({class: 'trace'}, each.trace)))),
-    actions.map(verb => note(action(verb))),
   ];
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
 import dev.reknit.runtime.internal.LoggedFailure;
 import dev.reknit.workflow.internal.Operations;
@@ -244,7 +245,9 @@ public abstract class OperationSuite extends DeskFixture {
             end.complete("done");
         }
         assertThat(backlog).map(each -> each.await(PATIENCE)).containsOnly("done");
-        assertThat(events.codes()).doesNotContain("CONFIGURATION_UNMATCHED");
+        assertThat(events.of(Event.PolicyWithoutEffect.class))
+                .as("warnings about the key")
+                .isEmpty();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.reknit.runtime.internal;
 
-import dev.reknit.runtime.event.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden Internal; not part of the API.
  */
-public record LoggedFailure(Event event, @Nullable Throwable failure) {
+public record LoggedFailure(Object event, @Nullable Throwable failure) {
     private static final ThreadLocal<@Nullable LoggedFailure> CURRENT = new ThreadLocal<>();
 
     /** Runs the task that publishes the event. */
@@ -24,8 +23,7 @@ public record LoggedFailure(Event event, @Nullable Throwable failure) {
     }
 
     /** Returns the exception of an event that this thread is publishing; null if it has none. */
-    @SuppressWarnings("ReferenceEquality") // An equal event may have another exception.
-    public static @Nullable Throwable of(Event event) {
+    public static @Nullable Throwable of(Object event) {
         LoggedFailure current = CURRENT.get();
         return current != null && current.event == event ? current.failure : null;
     }

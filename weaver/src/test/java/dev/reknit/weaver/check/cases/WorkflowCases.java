@@ -53,6 +53,13 @@ final class WorkflowCases {
         })
         void ranges() {}
 
+        @Workflow(keepFailed = "0s", concurrency = -1)
+        @Expect({
+            "error: @Workflow.keepFailed = \"0s\": is out of range; allowed: a duration of 1s or more, such as 24h",
+            "error: @Workflow.concurrency = -1: is out of range; allowed: 0 to 10000"
+        })
+        void limits() {}
+
         @Workflow
         @Retry
         @Expect(
