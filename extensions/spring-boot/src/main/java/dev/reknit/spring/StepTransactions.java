@@ -5,13 +5,15 @@ import dev.reknit.runtime.Declared;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.Hooks;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
@@ -19,7 +21,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -28,7 +30,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class StepTransactions implements Hooks.Around, BeanPostProcessor, DisposableBean {
     private final ConfigurableListableBeanFactory beans;
-    private final BooleanSupplier inTransaction = TransactionSynchronizationManager::isActualTransactionActive;
+    private final OpenTransactions inTransaction = new OpenTransactions();
 
     /** The hook is global, so it has to distinguish this context's beans from those of others. */
     private final Set<Object> singletons =
@@ -54,6 +56,16 @@ final class StepTransactions implements Hooks.Around, BeanPostProcessor, Disposa
             singletons.add(bean);
         } else {
             scoped.add(bean.getClass());
+        }
+        return bean;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof AbstractPlatformTransactionManager manager) {
+            manager.setTransactionExecutionListeners(
+                    Stream.concat(manager.getTransactionExecutionListeners().stream(), Stream.of(inTransaction))
+                            .collect(Collectors.toCollection(ArrayList::new)));
         }
         return bean;
     }

@@ -9,6 +9,7 @@ import dev.reknit.RateLimit;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.TimeoutException;
+import dev.reknit.Workflow;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.SyntheticAnnotation;
 import dev.reknit.runtime.config.UnreachedDurations;
@@ -33,7 +34,7 @@ final class IdlePolicies {
             return; // Its lists name other exceptions than the checks below expect.
         }
         boolean built = method instanceof GuardedMethod;
-        if (built && method.keyParameter() >= 0 && ignoresKey(inForce)) {
+        if (built && method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce)) {
             environment
                     .configuration()
                     .withoutEffect(

@@ -73,6 +73,7 @@ class CasesTest {
             "Retry.exposeAttempt",
             "Step.name",
             "Workflow.name",
+            "Workflow.restartFailed",
             "Workflow.store"); // any value will do
 
     /** Annotations that are checked as those of a class. */
