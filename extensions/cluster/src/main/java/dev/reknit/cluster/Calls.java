@@ -99,7 +99,13 @@ final class Calls {
 
     /** As {@link dev.reknit.runtime.store.ReplicatedStore#call}. */
     @Nullable
-    Object make(Replica replica, @Nullable LiveReplica live, byte[] call, String method, CallMemory memory)
+    Object make(
+            Replica replica,
+            @Nullable LiveReplica live,
+            byte[] call,
+            String method,
+            CallMemory memory,
+            Outcomes outcomes)
             throws Throwable {
         String lost = Lease.lost();
         if (lost != null && memory.content() == null) {
@@ -110,12 +116,15 @@ final class Calls {
         memory.leave(sent);
         PendingCalls.Made made;
         try {
-            made = made(replica, live, call, method, sent);
+            made = made(replica, live, call, method, sent, outcomes);
+            if (made.unsharedAt() > 0) {
+                outcomes.awaitShared(replica.member(), made.unsharedAt(), method);
+            }
         } catch (OutcomeUnknownException unknown) {
             memory.threw(unknown);
             throw unknown;
         } catch (RuntimeException notMade) {
-            made = new PendingCalls.Made(new ReplicatedStore.Outcome(null, notMade), null);
+            made = PendingCalls.Made.of(new ReplicatedStore.Outcome(null, notMade), null);
         }
         pending.end(sent);
         if (made.outcome().failure() != null) {
@@ -134,7 +143,12 @@ final class Calls {
     }
 
     private PendingCalls.Made made(
-            Replica replica, @Nullable LiveReplica live, byte[] call, String method, PendingCalls.Pending sent) {
+            Replica replica,
+            @Nullable LiveReplica live,
+            byte[] call,
+            String method,
+            PendingCalls.Pending sent,
+            Outcomes outcomes) {
         CompletableFuture<PendingCalls.Made> here = sent.made();
         long[] tokens = fenced ? Lease.tokens() : Command.Call.NO_TOKENS;
         Command command =
@@ -143,15 +157,20 @@ final class Calls {
         if (told != null && !here.isDone()) {
             reads.wrote(told.index());
             if (told.result().length > 0) {
-                here.complete(new PendingCalls.Made(new ReplicatedStore.Outcome(null, null), told.result()));
-            } else if (!reads.has(told.index())
-                    || (live != null && !here.isDone() && !live.awaitBacklog(Long.MAX_VALUE))
-                    || !here.isDone()) {
+                here.complete(PendingCalls.Made.encoded(told.result(), 0));
+            } else if (reads.has(told.index())
+                    && !here.isDone()
+                    && (live == null || live.awaitBacklog(Long.MAX_VALUE))
+                    && !here.isDone()) {
+                outcomes.awaitOutcome(replica.member(), here, method);
+            }
+            if (!here.isDone()) {
                 throw new OutcomeUnknownException(
                         method + " is committed, but member " + settings.self() + " does not have its result: "
                                 + (Thread.currentThread().isInterrupted()
                                         ? "the thread was interrupted"
-                                        : "it lags far behind, or its copy of the object was replaced meanwhile")
+                                        : "it lags far behind, its copy of the object was replaced meanwhile, or the call"
+                                                + " threw on a member with other code or settings")
                                 + ". Read the object before you call again",
                         null);
             }

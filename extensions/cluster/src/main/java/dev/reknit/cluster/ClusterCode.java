@@ -24,7 +24,7 @@ public enum ClusterCode implements Condition {
             "object groups",
             "construct the object on all members, with the same application version"),
     CLUSTER_OBJECT_NOT_SAVED(ERROR, "object cannot be saved, all its calls are retained", "object failure", ""),
-    CLUSTER_UPGRADE_PENDING(WARN, "strong UUIDs and removal need all members upgraded", "waitingFor", ""),
+    CLUSTER_UPGRADE_PENDING(WARN, "the new protocol version needs all members upgraded", "waitingFor", ""),
     CLUSTER_CLOCK_SKEWED(
             WARN,
             "clock differs from the other members, their time is used",
@@ -65,7 +65,32 @@ public enum ClusterCode implements Condition {
             WARN,
             "encryption covers backups, but not the Raft log and snapshots",
             "folder",
-            "keep the folder on an encrypted disk");
+            "keep the folder on an encrypted disk"),
+    CLUSTER_MEMBER_LIST_IGNORED(
+            WARN,
+            "configured members differ from the recorded ones, which apply",
+            "configured recorded",
+            "update the list, or change the membership with reknit cluster; if all addresses have changed, use reknit recover"),
+    CLUSTER_RUNS_ALONE(
+            WARN,
+            "store has cluster settings, but runs alone and is not replicated",
+            "setting",
+            "set the property, or remove the cluster settings"),
+    CLUSTER_OUTCOME_DIFFERS(
+            WARN,
+            "member computes another outcome than the recorded one, which applies",
+            "class",
+            "give all members the same code and settings"),
+    CLUSTER_REPLAY_UNVERIFIED(
+            ERROR,
+            "calls replayed with other code or settings, no member has their outcome",
+            "object from",
+            "if the update has changed the behavior of a journaled method, check the object"),
+    CLUSTER_RATIS_UNTESTED(
+            WARN,
+            "Apache Ratis has a version that Reknit was not tested with",
+            "found tested",
+            "use the tested version of all Ratis artifacts");
 
     @SuppressWarnings("ImmutableEnumChecker") // Its list is unmodifiable.
     private final Definition definition;

@@ -4,6 +4,7 @@ import dev.reknit.NoQuorumException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.StateRecoveryException;
 import dev.reknit.runtime.CallMemory;
+import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.StoreException;
@@ -24,6 +25,7 @@ final class ClusterObjects {
     private final Reads reads;
     private final FormerStore former;
     private final Compaction compaction;
+    private final Outcomes outcomes;
     private final Monitor monitor;
 
     /** Instances that were recovered from the former store, until the cluster has their objects. */
@@ -36,6 +38,7 @@ final class ClusterObjects {
             Reads reads,
             FormerStore former,
             Compaction compaction,
+            Outcomes outcomes,
             Monitor monitor) {
         this.settings = settings;
         this.state = state;
@@ -43,6 +46,7 @@ final class ClusterObjects {
         this.reads = reads;
         this.former = former;
         this.compaction = compaction;
+        this.outcomes = outcomes;
         this.monitor = monitor;
         state.standIns(settings.standIns());
     }
@@ -81,11 +85,15 @@ final class ClusterObjects {
         while (true) {
             LiveReplica live = state.live(replica.member());
             if (memory.content() == null) { // Otherwise an earlier attempt has sent it, and it may have been applied.
+                reads.awaitOnce(method); // A copy for a gap that it finds only later could include this call.
                 create(replica, method);
                 checkUsable(replica, method, false);
             }
             try {
-                Object result = calls.make(replica, live, call, method, memory);
+                byte[] sent = state.protocol() >= Protocol.OUTCOMES
+                        ? OrderedCalls.withVariant(call, replica.variant())
+                        : call;
+                Object result = calls.make(replica, live, sent, method, memory, outcomes);
                 used(replica);
                 return result;
             } catch (ReplicatedState.ObjectRemoved meanwhile) {
@@ -150,6 +158,10 @@ final class ClusterObjects {
                         null);
             }
         }
+        if (object != null) {
+            awaitBacklog(replica, method, isRead);
+            outcomes.awaitReturnedCalls(object, method);
+        }
         if (stuck(replica, method, isRead) != null) {
             reads.awaitNewest(method); // The call may have been skipped.
             ObjectState.Stuck stuck = stuck(replica, method, true);
@@ -160,12 +172,16 @@ final class ClusterObjects {
     }
 
     private ObjectState.@Nullable Stuck stuck(Replica replica, String method, boolean afterBacklog) {
-        LiveReplica live = live(replica, method);
-        if (afterBacklog && !live.awaitBacklog(Long.MAX_VALUE)) {
-            throw reads.refusal(method, "waited for another method of " + replica + " to return", null);
-        }
+        awaitBacklog(replica, method, afterBacklog);
         ObjectState object = state.find(replica.member());
         return object == null ? null : object.stuck();
+    }
+
+    private void awaitBacklog(Replica replica, String method, boolean waits) {
+        LiveReplica live = live(replica, method);
+        if (waits && !live.awaitBacklog(Long.MAX_VALUE)) {
+            throw reads.refusal(method, "waited for another method of " + replica + " to return", null);
+        }
     }
 
     /** Creates the object unless it exists. The first initial state in the log counts. */

@@ -126,6 +126,24 @@ record ClusterSettings(
         return members(settings).size() < 2 && settings.choice(ROLE, Role.VOTER) == Role.VOTER;
     }
 
+    /** Returns the warning for a store that is not replicated although it is configured as a member; otherwise null. */
+    static ClusterEvent.@Nullable Troubled aloneByMistake(StoreSettings settings) {
+        String type = settings.text("type", "");
+        String self = settings.text(MEMBER, "");
+        String missing;
+        if (type.isEmpty() && !settings.text(MEMBERS, "").isEmpty()) {
+            missing = "type";
+        } else if (type.equals(ClusterStoreProvider.TYPE)
+                && !self.isEmpty()
+                && !members(settings).containsKey(self)) {
+            missing = MEMBERS;
+        } else {
+            return null;
+        }
+        Notice notice = ClusterCode.CLUSTER_RUNS_ALONE.with("reknit.store." + settings.name() + "." + missing);
+        return new ClusterEvent.Troubled(settings.name(), self, notice.text());
+    }
+
     private static String voterAddress(StoreSettings settings, Map<String, String> members, String self) {
         String address = members.get(self);
         if (address == null) {

@@ -44,6 +44,8 @@ final class ClusterStore implements ReplicatedStore {
     private final ReplicaStandIns standIns;
     private final Compaction compaction;
     private final Comparison comparison;
+    private final Outcomes outcomes;
+    private final PendingCalls pending;
     private final Snapshots snapshots;
     private final Erasure erasure;
     private final ClusterObjects objects;
@@ -54,10 +56,12 @@ final class ClusterStore implements ReplicatedStore {
     /** The member goes on until the process is gone, since other hooks may call its objects; but it leads no more. */
     private volatile @Nullable ExitHook atEnd;
 
+    private boolean memberListChecked;
+
     private ClusterStore(ClusterSettings settings, MemberFolder folder) throws IOException {
         this.settings = settings;
         monitor = new Monitor(settings, environment);
-        PendingCalls pending = new PendingCalls(monitor);
+        pending = new PendingCalls(monitor);
         state = new ReplicatedState(pending, Stores.of(environment).givenUp(settings.name(), settings.loader()));
         former = new FormerStore(settings, environment, state, monitor);
         Reception reception = new Reception(settings.name());
@@ -83,9 +87,10 @@ final class ClusterStore implements ReplicatedStore {
         StateTransfers transfers = new StateTransfers(node, state, connections, reads, monitor);
         compaction = new Compaction(settings, state, transfers, standIns);
         comparison = new Comparison(settings, node, state, connections, compaction, transfers, monitor);
+        outcomes = new Outcomes(settings, node, state, connections, calls, reads, compaction, transfers, monitor);
         snapshots = new Snapshots(settings, node, state, compaction, calls, reads);
         erasure = new Erasure(settings, node, state, snapshots, former, calls, reads, reports);
-        objects = new ClusterObjects(settings, state, calls, reads, former, compaction, monitor);
+        objects = new ClusterObjects(settings, state, calls, reads, former, compaction, outcomes, monitor);
         backups = BackupSchedule.ofCopies(settings.name(), environment, settings.loader(), this::copy);
         cluster = new Cluster(settings, membership, reports, calls, monitor, health, backups);
         chores = new Chores(monitor);
@@ -94,6 +99,7 @@ final class ClusterStore implements ReplicatedStore {
         calls.answer(reception, state);
         membership.answer(reception);
         comparison.answer(reception);
+        outcomes.answer(reception);
         transfers.answer(reception);
         clock.answer(reception);
         former.answer(reception);
@@ -125,6 +131,7 @@ final class ClusterStore implements ReplicatedStore {
 
     private ClusterStore start() throws IOException {
         try {
+            RatisCheck.run().forEach(monitor::troubled);
             node.start();
         } catch (IOException | RuntimeException failure) {
             connections.close();
@@ -143,6 +150,11 @@ final class ClusterStore implements ReplicatedStore {
         chores.startRoutine("listeners", membership::evictListeners);
         chores.start("members", this::lookAtMembers);
         chores.start("objects", this::lookAtObjects);
+        chores.startRoutine("outcomes", () -> {
+            if (node.leader() != null) {
+                outcomes.maintain();
+            }
+        });
         chores.start("snapshots", this::lookAtFiles);
         chores.start("clock", clock::exchange);
         if (environment == Environment.system()) {
@@ -153,19 +165,28 @@ final class ClusterStore implements ReplicatedStore {
 
     private boolean lookAtMembers() throws IOException {
         List<Report> all = reports.all();
-        // The connection for vote requests may back off for minutes. A leader resets its own backoff.
+        // After lost packets, TCP and gRPC back off for up to two minutes, and Ratis sets no keepalive.
         all.stream()
-                .filter(each -> !node.leads() && each.answers() && !monitor.reaches(each.peer()))
+                .filter(each -> each.answers() && !monitor.reaches(each.peer()))
                 .forEach(each -> node.reconnect(each.peer()));
         boolean quorum = node.leader() != null
                 && all.stream().filter(Report::votes).count() > node.peers().size() / 2;
         if (!connections.isClosed()) {
             monitor.saw(all, quorum);
             health.update(all, membership::resign);
+            checkMemberList();
             admission.goOn(all);
             protocol.negotiate(node.leads() && state.protocol() < Protocol.NEWEST ? reports.withListeners(all) : all);
         }
         return health.isReady();
+    }
+
+    /** Waits for readiness or an outage, because a member that lags may not have the current membership yet. */
+    private void checkMemberList() {
+        if (!memberListChecked && node.member() != null && (health.isReady() || monitor.hasOutage())) {
+            memberListChecked = true;
+            monitor.compareMembers(node.peers());
+        }
     }
 
     private boolean lookAtObjects() {
@@ -193,8 +214,7 @@ final class ClusterStore implements ReplicatedStore {
         if (backups != null) {
             backups.end();
         }
-        snapshots.prepareShutdown();
-        membership.resign();
+        prepareShutdown();
         try {
             if (node.member() != null) {
                 node.save();
@@ -202,6 +222,14 @@ final class ClusterStore implements ReplicatedStore {
         } catch (IOException | Unanswered failure) {
             monitor.troubled(ClusterCode.CLUSTER_MAINTENANCE_FAILED.with(failure));
         }
+    }
+
+    private void prepareShutdown() {
+        snapshots.prepareShutdown();
+        if (pending.hasCalled()) {
+            outcomes.handOver();
+        }
+        membership.resign();
     }
 
     Cluster cluster() {
@@ -343,8 +371,7 @@ final class ClusterStore implements ReplicatedStore {
             backups.close();
         }
         chores.close();
-        snapshots.prepareShutdown();
-        membership.resign();
+        prepareShutdown();
         connections.close();
         monitor.close();
         try {

@@ -1,5 +1,6 @@
 package dev.reknit.cluster;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.store.FolderStoreProvider;
 import dev.reknit.runtime.store.MemberContents;
 import dev.reknit.runtime.store.ReplicatedStore;
@@ -45,6 +46,14 @@ public final class ClusterStoreProvider implements StoreProvider {
     @Override
     public @Nullable ReplicatedStore replicate(StoreSettings settings) {
         return ClusterSettings.isStandalone(settings) ? null : ClusterStore.open(ClusterSettings.of(settings));
+    }
+
+    @Override
+    public void reportIgnored(StoreSettings settings, Environment environment) {
+        ClusterEvent warning = ClusterSettings.aloneByMistake(settings);
+        if (warning != null) {
+            environment.publish(warning);
+        }
     }
 
     @Override

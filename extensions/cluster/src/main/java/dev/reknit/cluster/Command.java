@@ -243,6 +243,57 @@ sealed interface Command {
         }
     }
 
+    /**
+     * Proposes the outcome of calls; see {@link Outcomes}.
+     *
+     * @param version of the object's {@link Decisions} from which it was computed
+     */
+    record Decide(Member object, long version, RecordedOutcome outcome, List<Result> results) implements Command {
+        /** The result of one call. {@code encoded} is empty if the call threw, or its result does not fit into the log. */
+        record Result(long place, boolean threw, byte[] encoded) {}
+
+        @Override
+        public void write(DataOutput to) throws IOException {
+            to.writeByte(15);
+            Wire.write(object, to);
+            to.writeLong(version);
+            outcome.write(to);
+            for (Result each : results) {
+                to.writeLong(each.place);
+                to.writeBoolean(each.threw);
+                Wire.write(each.encoded, to);
+            }
+        }
+
+        private static Decide read(DataInputStream from) throws IOException {
+            Decide decide =
+                    new Decide(Wire.readObject(from), from.readLong(), RecordedOutcome.read(from), new ArrayList<>());
+            while (from.available() > 0) {
+                decide.results.add(new Result(from.readLong(), from.readBoolean(), Wire.readBytes(from)));
+            }
+            return decide;
+        }
+    }
+
+    /** Reports that a member has another variant of some objects than their callers, so their calls are compared. */
+    record Differ(List<Member> objects) implements Command {
+        @Override
+        public void write(DataOutput to) throws IOException {
+            to.writeByte(16);
+            for (Member each : objects) {
+                Wire.write(each, to);
+            }
+        }
+
+        private static Differ read(DataInputStream from) throws IOException {
+            Differ differ = new Differ(new ArrayList<>());
+            while (from.available() > 0) {
+                differ.objects.add(Wire.readObject(from));
+            }
+            return differ;
+        }
+    }
+
     /** Returns an entry without effect that every release can apply: it releases a lease that nobody holds. */
     static Command nothing() {
         return new Hold("", 0, false);
@@ -295,6 +346,8 @@ sealed interface Command {
                 case 12 -> Remove.read(from);
                 case 13 -> new Imported(Wire.readLongs(from));
                 case 14 -> new Padding(from.available());
+                case 15 -> Decide.read(from);
+                case 16 -> Differ.read(from);
                 default ->
                     throw new IllegalStateException("The log has an entry of kind " + kind
                             + ", which this version of Reknit does not know. Update this member");

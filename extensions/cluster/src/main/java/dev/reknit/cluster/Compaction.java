@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import dev.reknit.runtime.durable.ReplicaStandIns;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
+import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -37,6 +38,18 @@ final class Compaction {
 
     void compactAll() {
         compact(any -> true, false);
+    }
+
+    void compactPassive() {
+        compact(ObjectState::isPassive, false);
+    }
+
+    /** Compacts a passive object as far as a stand-in can. */
+    void compact(ObjectState object) {
+        if (object.isUnconfirmed()) {
+            confirm(List.of(object), false);
+        }
+        var unused = stateOf(state.view(object));
     }
 
     private void compact(Predicate<ObjectState> which, boolean waitsForMembers) {
@@ -84,8 +97,15 @@ final class Compaction {
                 || !state.test(object, each -> each.isPassive() && !each.hasStandInFailed())) {
             return null;
         }
-        Saved result = standIns.replay(object.object(), view.saved());
+        Saved all = view.saved();
+        List<TimedCall> plain = all.later().stream()
+                .takeWhile(each -> each.index() < view.comparedFrom())
+                .toList();
+        if (plain.isEmpty()) {
+            return null;
+        }
+        Saved result = standIns.replay(object.object(), new Saved(all.state(), all.index(), plain));
         state.with(object, each -> each.compacted(view, result));
-        return result == null ? null : result.state();
+        return result == null || result.index() < view.lastIndex() ? null : result.state();
     }
 }

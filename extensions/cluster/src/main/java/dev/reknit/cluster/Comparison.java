@@ -21,13 +21,13 @@ import java.util.function.BinaryOperator;
 
 /**
  * Finds and repairs objects that differ between members. The leader appends an entry at which each member samples its
- * objects. Each hashes them while calls continue, asks the others for their hashes, and picks the same winner by
- * {@link #PREFERRED}. One thread {@linkplain #goOn drives} it; any may ask for the hashes.
+ * objects. Each hashes them while calls continue, asks the others for their hashes, and picks the same winner: the
+ * state from which the last caller got its result. One thread {@linkplain #goOn drives} it; any may ask for the hashes.
  */
 final class Comparison {
     /**
-     * Prefers the state that most instances of the application have computed, since stand-ins and copies answer no
-     * caller; then the one that last answered a caller; then the most frequent. The first member by name breaks a tie.
+     * Applies if no member is known to have answered the last call. Prefers the state that most instances of the
+     * application have computed, since stand-ins and copies answer no caller; then the one that last answered a caller; then the most frequent. The first member by name breaks a tie.
      */
     private static final Comparator<Map<Peer, Vote>> PREFERRED = Comparator.<Map<Peer, Vote>>comparingLong(
                     group -> group.values().stream().filter(Vote::executed).count())
@@ -55,6 +55,9 @@ final class Comparison {
     private final Map<ObjectState, Set<Peer>> diverged = new HashMap<>();
 
     private volatile Hashes own = new Hashes(0, Map.of());
+    /** The place of each object's last call in the sample; empty while members of an older release rank without it. */
+    private final Map<Member, Long> lastCalls = new HashMap<>();
+
     private boolean ranked;
     private long indexBefore;
     private long comparedNanos = System.nanoTime();
@@ -157,7 +160,8 @@ final class Comparison {
 
     private void begin(ReplicatedState.Sample sample) {
         state.awaitBacklogs(TimeUnit.SECONDS.toNanos(1));
-        ranked = sample.ranked();
+        ranked = sample.protocol() >= Protocol.REMOVAL;
+        lastCalls.clear();
         known.clear();
         undecided.clear();
         Map<Member, Vote> votes = new HashMap<>();
@@ -167,6 +171,9 @@ final class Comparison {
                 StateHash hash = cache.computeIfAbsent(saved, any -> ReplicaCheckpoints.hash(saved));
                 votes.put(each.of().object(), new Vote(hash, ranked && each.executed(), ranked ? each.answered() : 0));
                 undecided.add(each.of());
+                if (sample.protocol() >= Protocol.OUTCOMES) {
+                    lastCalls.put(each.of().object(), each.lastIndex());
+                }
             }
         }
         indexBefore = own.index;
@@ -196,7 +203,15 @@ final class Comparison {
                         .put(peer, vote);
             }
         });
-        Map<Peer, Vote> winner = groups.values().stream().reduce(Map.of(), BinaryOperator.maxBy(PREFERRED));
+        long lastAnswer = 2 * lastCalls.getOrDefault(object.object(), Long.MAX_VALUE / 2);
+        Comparator<Map<Peer, Vote>> preferred = Comparator.<Map<Peer, Vote>>comparingLong(
+                        group -> group.values().stream()
+                                .mapToLong(Vote::answered)
+                                .filter(each -> each >= lastAnswer)
+                                .max()
+                                .orElse(0))
+                .thenComparing(PREFERRED);
+        Map<Peer, Vote> winner = groups.values().stream().reduce(Map.of(), BinaryOperator.maxBy(preferred));
         boolean complete = known.size() >= members;
         boolean majority = winner.size() > members / 2;
         if (winner.isEmpty() || winner.equals(groups.get(here.value())) || (!majority && !complete)) {

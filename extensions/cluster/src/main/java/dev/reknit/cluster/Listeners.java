@@ -34,6 +34,7 @@ final class Listeners {
         List<Peer> before = node.listeners();
         List<Peer> after = new ArrayList<>(before);
         after.add(listener);
+        node.reconnect(listener); // After a partition, Ratis still has the connections from before the eviction.
         node.changeListeners(before, after);
         monitor.inform(ClusterCode.CLUSTER_LISTENER_JOINED, listener);
     }

@@ -74,14 +74,23 @@ final class LiveReplica {
     /** Runs a task with the instance's lock: now if that is free, otherwise later. */
     void submit(Consumer<Replica> task) {
         Replica replica = get();
-        if (replica == null || (!isBusy() && replica.tryExclusively(LOCK_NANOS, () -> task.accept(replica)))) {
-            return;
+        if (replica != null && (isBusy() || !replica.tryExclusively(LOCK_NANOS, () -> task.accept(replica)))) {
+            boolean unused = defer(task);
+        }
+    }
+
+    /** Runs a task with the instance's lock on a worker. Returns false if the instance was collected. */
+    boolean defer(Consumer<Replica> task) {
+        Replica replica = get();
+        if (replica == null) {
+            return false;
         }
         backlog.add(task);
         if (!isBusy()) {
             drained = new CompletableFuture<>();
             WORKERS.execute(() -> replica.exclusively(() -> drain(replica)));
         }
+        return true;
     }
 
     /** Runs the queued tasks. The caller holds the instance's lock. */

@@ -43,6 +43,7 @@ final class Machine extends BaseStateMachine {
     private final RaftMetadata metadata;
     private final Monitor monitor;
     private final int snapshotEvery;
+    private final Truncations truncations = new Truncations();
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
 
     /** Tells of each entry that was applied. */
@@ -80,6 +81,7 @@ final class Machine extends BaseStateMachine {
     /** A snapshot of the leader is about to take the place of what is there. Ratis insists on these states. */
     @Override
     public void pause() {
+        truncations.discarded();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -191,6 +193,22 @@ final class Machine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         monitor.elected(Peer.name(leader.toString()));
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        return truncations.queued(index);
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        truncations.beforeFsync();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** As {@link Truncations#affect}. */
+    boolean awaitsTruncation(long index) {
+        return truncations.affect(index);
     }
 
     /** Ratis rejects all later entries, but keeps running. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -41,6 +42,7 @@ final class Monitor {
     private volatile BooleanSupplier healthy = () -> false;
     private volatile BooleanSupplier ready = () -> false;
     private volatile boolean quorum;
+    private volatile String ignoredMembers = "";
     private long quorumNanos;
     private boolean outage;
 
@@ -124,6 +126,21 @@ final class Monitor {
         }
     }
 
+    synchronized boolean hasOutage() {
+        return outage;
+    }
+
+    /** Reports a configured member list that contradicts the membership in the Raft log. */
+    void compareMembers(List<Peer> recorded) {
+        Map<String, String> addresses = new TreeMap<>();
+        recorded.forEach(each -> addresses.put(each.name(), each.address()));
+        if (!addresses.equals(settings.members()) && !addresses.isEmpty()) {
+            ignoredMembers = ". It uses the recorded members " + addresses + ", not the configured "
+                    + settings.members() + ". If all addresses have changed, see reknit recover --help";
+            troubled(ClusterCode.CLUSTER_MEMBER_LIST_IGNORED.with(settings.members(), addresses));
+        }
+    }
+
     boolean hasQuorum() {
         return quorum;
     }
@@ -148,7 +165,8 @@ final class Monitor {
                         : "It is out of service: " + out)
                 + unreachable()
                         .map(each -> ". " + each.peer() + " is unreachable: " + each.problem())
-                        .collect(Collectors.joining());
+                        .collect(Collectors.joining())
+                + ignoredMembers;
     }
 
     void admitted() {

@@ -158,11 +158,11 @@ final class Node implements AutoCloseable {
     }
 
     private RaftServer build(Peer as, Machine with) throws IOException {
+        AppendReplies replies = new AppendReplies(
+                new Backtracking(this::nextIndex).andThen(new DurableAcknowledgements(this::isDurable))::apply);
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters,
-                (builder, types) ->
-                        reception.serve(as, builder).intercept(new DurableAcknowledgements(this::isDurable)));
+                parameters, (builder, types) -> reception.serve(as, builder).intercept(replies));
         if (settings.tls() != null) {
             GrpcConfigKeys.TLS.setConf(parameters, settings.tls().config());
         }
@@ -336,12 +336,18 @@ final class Node implements AutoCloseable {
         return member == null ? -1 : member.getRaftLog().getLastCommittedIndex();
     }
 
-    /** After a failed truncation, the flush index still counts the entries that were replaced. */
+    /** The flush index is read last: until a truncation is done, it counts the entries that were replaced. */
     private boolean isDurable(long index) {
         RaftServer.Division any = division();
         return any != null
                 && machine.logFailure() == null
+                && !machine.awaitsTruncation(index)
                 && index <= any.getRaftLog().getFlushIndex();
+    }
+
+    private long nextIndex() {
+        RaftServer.Division any = division();
+        return any == null ? RaftLog.INVALID_LOG_INDEX : any.getRaftLog().getNextIndex();
     }
 
     /** Returns whether it has applied all entries that are on its disk, and more wait to be written. */
@@ -468,12 +474,31 @@ final class Node implements AutoCloseable {
         }
     }
 
-    /** Replaces Ratis's connection to a member. Blocks for a few seconds if the old one has open streams. */
+    /**
+     * Replaces Ratis's connections to a member at once. Ratis would give each old one three seconds to finish its streams,
+     * and keep using them meanwhile. An interrupt skips that wait.
+     */
     void reconnect(Peer back) {
         RaftServer running = server;
-        if (running != null) {
-            running.getServerRpc()
-                    .handleException(RaftPeerId.valueOf(back.id()), new IOException("reconnecting"), true);
+        if (running == null) {
+            return;
+        }
+        Thread closing = new Thread(
+                () -> running.getServerRpc()
+                        .handleException(RaftPeerId.valueOf(back.id()), new IOException("reconnecting"), true),
+                "reknit-cluster-reconnect");
+        closing.setDaemon(true);
+        closing.start();
+        try {
+            while (closing.isAlive()) {
+                if (closing.getState()
+                        == Thread.State.TIMED_WAITING) { // Earlier, it could close a channel of the logger.
+                    closing.interrupt();
+                }
+                closing.join(10);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,10 +1,12 @@
 package dev.reknit.cluster;
 
+import dev.reknit.OutcomeUnknownException;
 import dev.reknit.cluster.Command.Call;
 import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
 import dev.reknit.runtime.store.SharedStore.Member;
+import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -38,17 +40,65 @@ final class PendingCalls implements ReplicatedState.Listener {
     }
 
     /**
-     * What became of a call.
+     * The outcome of a call. It stays with the caller's thread, so it must not keep the object alive: a result may be a
+     * part of the state.
      *
-     * @param copy of its result, taken before the next call could change that; null if it needs none, or cannot be saved
+     * @param outcome has the result only if that is a plain value
+     * @param copy of the result, taken before the next call could change it; null if it needs none, or cannot be saved
+     * @param unsaved holds a result that cannot be saved
+     * @param unsharedAt as {@link ReplicatedState.Listener#decided}
      */
-    record Made(Outcome outcome, byte @Nullable [] copy) {
+    record Made(
+            Outcome outcome,
+            byte @Nullable [] copy,
+            @Nullable Unsaved unsaved,
+            long unsharedAt) {
+        private static final Outcome RETURNED = new Outcome(null, null);
+
+        static Made of(Outcome outcome, @Nullable Replica replica) {
+            Object result = outcome.result();
+            if (replica == null || result == null || OrderedCalls.isValue(result)) {
+                return new Made(outcome, null, null, 0);
+            }
+            byte[] copy = replica.encode(result);
+            return new Made(RETURNED, copy, copy == null ? new Unsaved(result) : null, 0);
+        }
+
+        static Made encoded(byte[] result, long unsharedAt) {
+            return new Made(RETURNED, result, null, unsharedAt);
+        }
+
         @Nullable
         Object get(Replica replica) throws Throwable {
             if (outcome.failure() != null) {
                 throw outcome.failure();
+            } else if (unsaved != null) {
+                return unsaved.take();
             }
             return copy == null ? outcome.result() : replica.decode(copy);
+        }
+    }
+
+    /** A result that cannot be copied. It is held weakly once an attempt has taken it. */
+    static final class Unsaved {
+        private final WeakReference<Object> result;
+
+        @SuppressWarnings("UnusedVariable") // It keeps the result reachable.
+        private volatile @Nullable Object untaken;
+
+        private Unsaved(Object result) {
+            this.result = new WeakReference<>(result);
+            this.untaken = result;
+        }
+
+        private Object take() {
+            Object taken = result.get();
+            untaken = null;
+            if (taken == null) {
+                throw new OutcomeUnknownException(
+                        "Replicated", "The call is committed, but its result went to an attempt that timed out", null);
+            }
+            return taken;
         }
     }
 
@@ -71,6 +121,10 @@ final class PendingCalls implements ReplicatedState.Listener {
         return begun;
     }
 
+    boolean hasCalled() {
+        return numbers.get() > 0;
+    }
+
     /** Its outcome is known. One that is not may be asked for by another attempt. */
     void end(Pending call) {
         waiting.remove(call.number);
@@ -78,11 +132,23 @@ final class PendingCalls implements ReplicatedState.Listener {
 
     @Override
     public boolean made(Call call, Outcome outcome, @Nullable Replica replica) {
-        Pending known = call.process().equals(process) ? waiting.get(call.number()) : null;
-        Object result = outcome.result();
-        return known != null
-                && known.made.complete(new Made(
-                        outcome, replica == null || OrderedCalls.isValue(result) ? null : replica.encode(result)));
+        Pending known = own(call);
+        return known != null && known.made.complete(Made.of(outcome, replica));
+    }
+
+    @Override
+    public void decided(Call call, byte[] result, long unsharedAt) {
+        Pending known = own(call);
+        boolean unused = known != null && known.made.complete(Made.encoded(result, unsharedAt));
+    }
+
+    private @Nullable Pending own(Call call) {
+        return call.process().equals(process) ? waiting.get(call.number()) : null;
+    }
+
+    @Override
+    public void overruled(Member object) {
+        monitor.troubled(ClusterCode.CLUSTER_OUTCOME_DIFFERS.with(object.name()));
     }
 
     @Override

@@ -18,7 +18,10 @@ final class Protocol {
     /** Objects can be removed, imports are recorded, and comparisons include passive objects. */
     static final int REMOVAL = 2;
 
-    static final int NEWEST = REMOVAL;
+    /** Calls carry the variant of their caller, and their {@link Outcomes} are recorded while variants differ. */
+    static final int OUTCOMES = 3;
+
+    static final int NEWEST = OUTCOMES;
 
     private final Node node;
     private final ReplicatedState state;

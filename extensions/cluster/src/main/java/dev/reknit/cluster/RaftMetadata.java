@@ -19,6 +19,10 @@ import org.apache.ratis.util.MD5FileUtil;
  * cluster would not start again.
  */
 final class RaftMetadata {
+    static final String FOLDER = "current";
+    static final String TERM_FILE = "raft-meta";
+    static final String MEMBERS_FILE = "raft-meta.conf";
+
     /** Followed by a term. The file is empty, so that it fits on a full disk. */
     private static final String SAVED_TERM = "saved-term-";
 
@@ -29,8 +33,8 @@ final class RaftMetadata {
     /** {@code log} is the folder of a Raft group. */
     RaftMetadata(Path log) {
         this.log = log;
-        termFile = log.resolve("current").resolve("raft-meta");
-        membersFile = termFile.resolveSibling("raft-meta.conf");
+        termFile = log.resolve(FOLDER).resolve(TERM_FILE);
+        membersFile = termFile.resolveSibling(MEMBERS_FILE);
     }
 
     boolean hasLostTerm() {

@@ -27,12 +27,21 @@ final class Reads {
     /** Until when the state is young enough for reads that ask nobody. */
     private volatile long youngNanos = System.nanoTime();
 
+    private volatile boolean caughtUp;
+
     Reads(ClusterSettings settings, Node node, Connections connections, Monitor monitor) {
         this.settings = settings;
         this.node = node;
         this.connections = connections;
         this.monitor = monitor;
         this.quorum = new QuorumReads(settings, node, connections);
+    }
+
+    /** Waits for the calls that have returned, unless that was done since this member started. */
+    void awaitOnce(String method) {
+        if (!caughtUp) {
+            awaitNewest(method);
+        }
     }
 
     /** A call of this program has returned. */
@@ -68,6 +77,7 @@ final class Reads {
             throw noMajority(method);
         }
         wrote(node.machine().applied().getIndex());
+        caughtUp = true;
         youngNanos = began + settings.maxReadAge().toNanos();
     }
 

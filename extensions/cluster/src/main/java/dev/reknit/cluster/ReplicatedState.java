@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,7 +48,10 @@ import org.jspecify.annotations.Nullable;
  * and operators use only places, so one call of a batch can be skipped.
  */
 final class ReplicatedState {
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
+
+    /** Written before {@link Protocol#OUTCOMES}. */
+    private static final int WITHOUT_OUTCOMES = 5;
 
     /** Written before {@link Protocol#REMOVAL}. */
     private static final int WITHOUT_REMOVAL = 4;
@@ -107,7 +111,7 @@ final class ReplicatedState {
     private volatile boolean uncompared;
 
     /** The objects at an entry. One whose lock is held is added when it is free. */
-    record Sample(long index, boolean ranked, Queue<ObjectState.View> objects) {}
+    record Sample(long index, int protocol, Queue<ObjectState.View> objects) {}
 
     /** The outcome of a call that a removal has overtaken. */
     static final class ObjectRemoved extends RuntimeException {
@@ -123,6 +127,16 @@ final class ReplicatedState {
          * @return whether a caller in this process gets this outcome
          */
         boolean made(Call call, Outcome outcome, @Nullable Replica replica);
+
+        /**
+         * The log has the result of a call.
+         *
+         * @param unsharedAt its place if the log has only a hash of its effect, otherwise 0
+         */
+        default void decided(Call call, byte[] result, long unsharedAt) {}
+
+        /** This member's instance computes another outcome than the recorded one, which replaces it. */
+        default void overruled(Member object) {}
 
         /** An object has stopped on this member. */
         default void stopped(ObjectState.Stuck stuck) {}
@@ -173,6 +187,12 @@ final class ReplicatedState {
             remove(remove, index);
         } else if (command instanceof Command.Imported imported) {
             imports.addAll(imported.fingerprints());
+        } else if (command instanceof Command.Decide decide) {
+            with(find(decide.object()), each -> each.decide(decide, place(index)));
+        } else if (command instanceof Command.Differ differ) {
+            differ.objects()
+                    .forEach(object ->
+                            with(find(object), each -> each.decisions().differ(millis)));
         } else if (command instanceof Command.Compare) {
             sample(place(index));
         }
@@ -212,7 +232,7 @@ final class ReplicatedState {
         }
         changed.add(object);
         byte[] @Nullable [] result = {null}; // Stays null if the call is queued; the caller's member computes its own.
-        object.apply(new TimedCall(place, millis, call.call()), (replica, outcome) -> {
+        object.apply(call, new TimedCall(place, millis, call.call()), (replica, outcome) -> {
             ObjectState.Stuck stuck = object.stuck();
             if (outcome == null) {
                 if (stuck != null) {
@@ -307,11 +327,14 @@ final class ReplicatedState {
     }
 
     private void sample(long index) {
-        Sample taken = new Sample(index, protocol >= Protocol.REMOVAL, new ConcurrentLinkedQueue<>());
+        Sample taken = new Sample(index, protocol, new ConcurrentLinkedQueue<>());
         for (ObjectState each : objects.values()) {
+            if (each.decisions().isCompared(millis)) {
+                continue; // Each of its calls is compared, and final fields may differ.
+            }
             if (!each.isPassive()) {
                 each.save(taken.objects::add);
-            } else if (taken.ranked && each.repaired() == null) {
+            } else if (protocol >= Protocol.REMOVAL && each.repaired() == null) {
                 taken.objects.add(each.view());
             }
         }
@@ -484,6 +507,11 @@ final class ReplicatedState {
         return objects.get(object.object()) == object && condition.test(object);
     }
 
+    /** Queries an object between two entries; returns null if it was removed or replaced. */
+    synchronized <T> @Nullable T get(ObjectState object, Function<ObjectState, @Nullable T> query) {
+        return objects.get(object.object()) == object ? query.apply(object) : null;
+    }
+
     /** Runs a task between two entries, unless an object exists. */
     synchronized void ifAbsent(Member object, Runnable task) {
         if (!objects.containsKey(object)) {
@@ -585,8 +613,10 @@ final class ReplicatedState {
 
     /** Returns the oldest format that holds the state, which every member can read. */
     private int version() {
-        if (protocol > Protocol.INITIAL) {
-            return protocol >= Protocol.REMOVAL ? VERSION : WITHOUT_REMOVAL;
+        if (protocol >= Protocol.OUTCOMES) {
+            return VERSION;
+        } else if (protocol > Protocol.INITIAL) {
+            return protocol >= Protocol.REMOVAL ? WITHOUT_OUTCOMES : WITHOUT_REMOVAL;
         }
         return batched > 0 ? WITHOUT_PROTOCOL : WITHOUT_BATCHES;
     }
@@ -607,6 +637,9 @@ final class ReplicatedState {
             each.write(to);
             if (version > WITHOUT_REMOVAL) {
                 to.writeBoolean(each.isOriginal());
+            }
+            if (version > WITHOUT_OUTCOMES) {
+                each.decisions().write(to);
             }
         }
         changed.removeIf(each -> !each.hasCalls() && !each.isUnconfirmed());
@@ -687,6 +720,9 @@ final class ReplicatedState {
                     Wire.readSaved(from, version > 1),
                     version <= WITHOUT_REMOVAL || from.readBoolean(),
                     listener);
+            if (version > WITHOUT_OUTCOMES) {
+                object.decisions().read(from);
+            }
             object.unconfirmed(object.hasCalls());
             read.put(object.object(), object);
         }

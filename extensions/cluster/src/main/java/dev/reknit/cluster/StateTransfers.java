@@ -96,7 +96,8 @@ final class StateTransfers {
         if (saved == null) {
             return;
         }
-        if (!reads.await(() -> node.machine().place() >= saved.index())) {
+        if (!reads.await(() ->
+                node.machine().place() >= saved.index() && object.decisions().undecidedFrom() > saved.index())) {
             throw Unanswered.notNow("this member lags");
         }
         boolean unused = state.test(object, each -> needs.test(each) && each.adopt(saved));
@@ -110,8 +111,10 @@ final class StateTransfers {
                 for (ObjectState each : objects) {
                     Saved own = state.view(each).saved();
                     boolean replaces = own.later().isEmpty() || each.repaired() != null;
+                    ObjectState.Gap gap = state.get(each, ObjectState::gap);
                     Wire.write(each.object(), to);
-                    to.writeLong(replaces ? own.index() : own.later().get(0).index());
+                    long first = replaces ? own.index() : own.later().get(0).index();
+                    to.writeLong(gap == null ? first : gap.place());
                 }
             });
             return Wire.read(answer, from -> {

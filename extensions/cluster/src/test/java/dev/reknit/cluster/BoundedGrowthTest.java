@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Overwriting objects through one member lets nothing grow on any. */
 @Timeout(1800)
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+@Tag("integration")
 class BoundedGrowthTest {
     private static final int OBJECTS = 10_000;
     private static final int THREADS = 32;

@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,6 +28,7 @@ import org.wildfly.security.x500.cert.X509CertificateBuilder;
 
 /** Member a keeps running while its credentials change. Each visit is a new member that connects to it. */
 @Timeout(300)
+@Tag("integration")
 class CredentialsTest {
     private final String members = TestMember.members("a", "absent");
     private final List<TestMember> started = new ArrayList<>();

@@ -8,7 +8,6 @@ import dev.reknit.OutcomeUnknownException;
 import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.ReplicatedStore;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Listeners and health checks under faults that take several timeouts to show. */
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Timeout(400)
+@Tag("integration")
 class DegradedClusterTest {
     private Network network;
     private TestCluster cluster;
@@ -192,10 +193,7 @@ class DegradedClusterTest {
 
     /** Ratis's log writer asks its state machine to flush before each fsync. */
     private static void delayFsync(TestMember member, CompletableFuture<Void> until) throws Exception {
-        Object calls = field(member.cluster(), "calls").get(member.cluster());
-        Object log = ((Node) field(calls, "node").get(calls)).member().getRaftLog();
-        Object writer = field(log, "fileLogWorker").get(log);
-        field(writer, "stateMachine").set(writer, new BaseStateMachine() {
+        member.interceptLogWriter(new BaseStateMachine() {
             @Override
             public CompletableFuture<Void> flush(long index) {
                 until.exceptionally(failure -> null).join();
@@ -204,10 +202,42 @@ class DegradedClusterTest {
         });
     }
 
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
+    /** One step back per reply would take eight minutes. */
+    @Test
+    void formerLeaderWithManyUncommittedEntries_returns() throws Exception {
+        for (String each : TestCluster.NAMES) { // A snapshot would spare the search.
+            cluster.end(each);
+            cluster.start(each, "snapshotEvery", "100000");
+            cluster.member(each).awaitReady();
+        }
+        String name = cluster.member("a").leader();
+        Stock other = cluster.object(name.equals("a") ? "b" : "a");
+        Node leader = cluster.member(name).node();
+        long committed = leader.committed();
+        network.isolate(name);
+        var unused = appendMany(leader);
+        Waiting.until(() -> !leader.leads());
+        assertThat(leader.member().getRaftLog().getNextIndex()).isGreaterThan(committed + 1_000);
+
+        other.put("bolt", 1);
+        String next = cluster.member(name.equals("a") ? "b" : "a").leader();
+        appendMany(cluster.member(next).node()).join();
+        // A leader starts from the end of its own log, which is now beyond the conflict.
+        String last = TestCluster.NAMES.stream()
+                .filter(each -> !each.equals(name) && !each.equals(next))
+                .findFirst()
+                .orElseThrow();
+        cluster.member(next).cluster().lead(last);
+        network.heal(true);
+
+        Waiting.until(() -> cluster.object(name).toString().equals("1"));
+    }
+
+    private static CompletableFuture<?> appendMany(Node leader) {
+        return CompletableFuture.allOf(
+                Stream.generate(() -> leader.append(Command.nothing().encoded()))
+                        .limit(2_000)
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     @Test

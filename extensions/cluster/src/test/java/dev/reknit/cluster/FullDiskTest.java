@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @EnabledIf("dev.reknit.cluster.MemberProcess#canFillDisk")
+@Tag("integration")
 class FullDiskTest {
     @Test
     void memberWithAFullDisk_isUnhealthy_andRejoinsWhenThereIsSpace(@TempDir Path folder) throws Exception {

@@ -49,9 +49,23 @@ final class MemberProcess implements AutoCloseable {
     /** Starts a class that calls {@link #member} and {@link #serve}; {@code settings} as {@link TestMember#set} takes them. */
     MemberProcess(Class<?> main, String option, String name, String members, Path folder, String... settings)
             throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                option,
+        this(List.of(), main, List.of(option), name, members, folder, settings);
+    }
+
+    /** The same behind a {@code launcher}, a command that executes its arguments. */
+    MemberProcess(
+            List<String> launcher,
+            Class<?> main,
+            List<String> options,
+            String name,
+            String members,
+            Path folder,
+            String... settings)
+            throws IOException {
+        List<String> command = new ArrayList<>(launcher);
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(options);
+        command.addAll(List.of(
                 "-XX:+UseSerialGC",
                 "-Xms256m",
                 "-Xmx512m",

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that end, and come back. */
 @Timeout(300)
+@Tag("integration")
 class RestartTest {
     private static TestCluster cluster;
 
@@ -67,7 +69,7 @@ class RestartTest {
         assertThatThrownBy(() -> alone.put("nut", 1))
                 .isInstanceOf(NoQuorumException.class)
                 .hasMessageContaining(
-                        "Inventory.put(String,int) was not called: member a has found no leader for 1000 ms");
+                        "Inventory.put(String,int) was not called: member a has not reached a majority for 1000 ms");
         assertThatThrownBy(() -> alone.left("nut"))
                 .isInstanceOf(NoQuorumException.class)
                 .hasMessageContaining("Inventory.left(String) was not called: member a has not reached a majority");

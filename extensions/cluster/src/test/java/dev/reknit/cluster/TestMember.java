@@ -9,12 +9,16 @@ import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.weaver.ReknitPlugin;
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
+import org.apache.ratis.statemachine.StateMachine;
 
 /** A program in this JVM that has an environment and classes of its own, as another process has them. */
 final class TestMember implements AutoCloseable {
@@ -44,6 +50,7 @@ final class TestMember implements AutoCloseable {
 
     private final String name;
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
+    private final Path edited = WOVEN.resolve("edited-" + UUID.randomUUID());
     private final ClassLoader classes;
     private final List<Event> events = new CopyOnWriteArrayList<>();
     private volatile long skewMillis;
@@ -130,9 +137,7 @@ final class TestMember implements AutoCloseable {
 
     /** How many calls have followed another one within an entry. */
     long batched() {
-        return ((ClusterStore) Stores.of(environment).replicated("default", classes))
-                .state()
-                .batched();
+        return store().state().batched();
     }
 
     long meter(String name) {
@@ -181,6 +186,46 @@ final class TestMember implements AutoCloseable {
         return classes.loadClass(PACKAGE + name);
     }
 
+    Bills bills(String type, String key, int fee) throws Exception {
+        return (Bills)
+                in(() -> type(type).getConstructor(String.class, int.class).newInstance(key, fee));
+    }
+
+    /** Gives it another build of the class {@code Postage}, before that is loaded. */
+    TestMember postage(int cents) {
+        String file = PACKAGE.replace('.', '/') + "Postage.class";
+        try (InputStream from = classes.getResourceAsStream(file)) {
+            String bytes = new String(from.readAllBytes(), StandardCharsets.ISO_8859_1);
+            Files.createDirectories(edited.resolve(file).getParent());
+            Files.writeString(
+                    edited.resolve(file), bytes.replace("0010", "%04d".formatted(cents)), StandardCharsets.ISO_8859_1);
+            return this;
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    ClusterStore store() {
+        return (ClusterStore) Stores.of(environment).replicated("default", classes);
+    }
+
+    Node node() throws ReflectiveOperationException {
+        return (Node) field(store(), "node").get(store());
+    }
+
+    /** Lets Ratis's log writer notify another state machine of its fsyncs and truncations. */
+    void interceptLogWriter(StateMachine instead) throws ReflectiveOperationException {
+        Object log = node().member().getRaftLog();
+        Object writer = field(log, "fileLogWorker").get(log);
+        field(writer, "stateMachine").set(writer, instead);
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
     Basket cart(String key) throws Exception {
         return (Basket) in(() -> Checkpoints.get(type("Cart"), key));
     }
@@ -217,9 +262,19 @@ final class TestMember implements AutoCloseable {
         return name;
     }
 
-    private static ClassLoader loader() {
+    private ClassLoader loader() {
         try {
-            return new URLClassLoader(new URL[] {WOVEN.toUri().toURL()}, TestMember.class.getClassLoader()) {
+            return new URLClassLoader(
+                    new URL[] {
+                        URI.create(edited.toUri() + "/").toURL(), WOVEN.toUri().toURL()
+                    },
+                    TestMember.class.getClassLoader()) {
+                @Override
+                public URL getResource(String name) {
+                    URL own = findResource(name);
+                    return own == null ? super.getResource(name) : own;
+                }
+
                 @Override
                 protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
                     synchronized (getClassLoadingLock(name)) {

@@ -38,6 +38,7 @@ import javax.management.MBeanServerFactory;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One object on three members. */
 @Timeout(300)
+@Tag("integration")
 class ThreeMembersTest {
     private static final List<TestMember> MEMBERS = new ArrayList<>();
 
@@ -274,13 +276,17 @@ class ThreeMembersTest {
     @Test
     void objectThatDiverges_isMadeAnewFromTheOthers(TestInfo test) throws Exception {
         List<Stock> all = inventory(test);
-        all.get(1).keep(List.of(), new byte[] {1});
-        all.get(0).keptBytes()[0] = 2; // No array tells of that.
-        all.get(1).put("bolt", 1);
-        assertThat(MEMBERS.get(0).await(ClusterEvent.Diverged.class).object()).contains(test.getDisplayName());
-        assertThat(all.get(0).keptBytes()).containsExactly(1);
-        assertThat(all.get(0).put("bolt", 1)).isEqualTo(2);
-        assertThat(MEMBERS.get(1).events(ClusterEvent.Diverged.class)).isEmpty();
+        int leader = TestCluster.NAMES.indexOf(MEMBERS.get(0).leader());
+        int follower = (leader + 1) % all.size();
+        all.get(leader).keep(List.of(), new byte[] {1});
+        all.get(follower).keptBytes()[0] = 2; // No array tells of that.
+        all.get(leader).put("bolt", 1);
+
+        assertThat(MEMBERS.get(follower).await(ClusterEvent.Diverged.class).object())
+                .contains(test.getDisplayName());
+        assertThat(all.get(follower).keptBytes()).containsExactly(1);
+        assertThat(all.get(follower).put("bolt", 1)).isEqualTo(2);
+        assertThat(MEMBERS.get(leader).events(ClusterEvent.Diverged.class)).isEmpty();
     }
 
     @Test

@@ -1,33 +1,46 @@
 package dev.reknit.runtime;
 
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all attempts of one guarded call have in common. For a method whose call goes on when its attempt has ended, as one that was sent to another machine: the next attempt finds
- * here that it is the same call, which must not be made twice. Whoever calls the method anew finds nothing.
+ * What all attempts of one guarded call share. A call that was sent to another machine continues after its attempt has
+ * ended; the next attempt finds here that it is the same call, which must not be applied twice. A new call finds nothing.
  *
- * <p>The first attempt is made before there is a {@link Run}, which therefore takes what that has left with its thread.
+ * <p>The first attempt precedes the {@link Run}, so it leaves its content with the thread. No code runs after a call
+ * that needs no {@code Run}, and that remainder stays until the thread's next call. It therefore refers to the object and
+ * the failure weakly, and the content must refer to neither.
  *
  * @hidden Internal; not part of the API.
  */
 public final class CallMemory {
-    private static final ThreadLocal<@Nullable CallMemory> LEFT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Remainder> LEFT = new ThreadLocal<>();
     private static final ThreadLocal<@Nullable Run> ATTEMPTING = new ThreadLocal<>();
 
     private final @Nullable Object self;
     private final Method method;
     private volatile @Nullable Object content;
 
-    /** What the attempt threw that has left this with its thread; null if it returned. */
-    private volatile @Nullable Throwable thrown;
+    /** @param thrown null if the attempt returned */
+    private record Remainder(
+            WeakReference<@Nullable Object> self,
+            Method method,
+            Object content,
+            @Nullable WeakReference<Throwable> thrown) {
+        boolean isOf(CallMemory call, @Nullable Throwable failure) {
+            return self.refersTo(call.self)
+                    && method.equals(call.method)
+                    && (thrown == null ? failure == null : failure != null && thrown.refersTo(failure));
+        }
+    }
 
     CallMemory(@Nullable Object self, Method method) {
         this.self = self;
         this.method = method;
     }
 
-    /** That of the call which this thread makes an attempt of. To be asked once by each attempt. */
+    /** Returns the memory of the call that this thread is attempting. Each attempt asks once. */
     public static CallMemory of(Object self, Method method) {
         Run run = ATTEMPTING.get();
         return run != null && run.self() == self && run.method().method().equals(method)
@@ -37,31 +50,30 @@ public final class CallMemory {
 
     /** Returns whether the next attempt of a run continues the call that has ended with a failure. */
     public static boolean isRemembered(Run run, Throwable failure) {
-        CallMemory left = LEFT.get();
-        return run.memory().content != null
-                || (left != null
-                        && left.thrown == failure
-                        && left.self == run.self()
-                        && left.method.equals(run.method().method()));
+        Remainder left = LEFT.get();
+        return run.memory().content != null || (left != null && left.isOf(run.memory(), failure));
     }
 
-    /** What an attempt before this one has left; null for nothing. */
+    /** Returns the content that an earlier attempt has left, or null. */
     public @Nullable Object content() {
         return content;
     }
 
-    /** Leaves something for the next attempt, which this thread begins, or another one. */
+    /** Leaves content for the next attempt, on this thread or another. */
     public void leave(Object content) {
         this.content = content;
-        LEFT.set(this);
+        LEFT.set(new Remainder(new WeakReference<>(self), method, content, null));
     }
 
-    /** The attempt ends with a failure, and the next one is the same call all the same. */
+    /** Notes that the attempt ends with a failure, and that the next one continues the same call. */
     public void threw(Throwable failure) {
-        thrown = failure;
+        Object left = content;
+        if (left != null) {
+            LEFT.set(new Remainder(new WeakReference<>(self), method, left, new WeakReference<>(failure)));
+        }
     }
 
-    /** The call has changed nothing: the next attempt is another one. */
+    /** Notes that the call has changed nothing, so that the next attempt is a new call. */
     public void clear() {
         content = null;
         if (LEFT.get() != null) {
@@ -70,15 +82,16 @@ public final class CallMemory {
     }
 
     /**
-     * Takes up what the first attempt has left with this thread. If a policy has rejected that, what is there is of an earlier call.
+     * Takes over the content that the first attempt has left with this thread. If a policy has rejected that attempt, any
+     * remainder belongs to an earlier call.
      *
      * @param failure of the attempt; null if it returned
      */
     void recall(@Nullable Throwable failure) {
-        CallMemory left = LEFT.get();
+        Remainder left = LEFT.get();
         if (left != null) {
             LEFT.remove();
-            if (left.self == self && left.method.equals(method) && left.thrown == failure) {
+            if (left.isOf(this, failure)) {
                 content = left.content;
             }
         }

@@ -2,6 +2,7 @@ package dev.reknit.runtime.journal;
 
 import dev.reknit.Journaled;
 import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.state.CheckpointGate;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -22,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class JournaledMethods {
+    private final MethodHandles.Lookup lookup;
     private final Class<?> type;
     private final List<JournaledMethod> methods = new ArrayList<>();
     private final Map<String, JournaledMethod> byEntry = new HashMap<>();
     private final Map<Method, JournaledMethod> byMethod = new HashMap<>();
 
-    private JournaledMethods(Class<?> type) {
-        this.type = type;
+    private JournaledMethods(MethodHandles.Lookup lookup) {
+        this.lookup = lookup;
+        this.type = lookup.lookupClass();
     }
 
     /**
@@ -38,7 +41,7 @@ public final class JournaledMethods {
      * @throws IllegalStateException if two methods have one name and version, or one cannot be called
      */
     public static JournaledMethods of(MethodHandles.Lookup lookup) {
-        JournaledMethods found = new JournaledMethods(lookup.lookupClass());
+        JournaledMethods found = new JournaledMethods(lookup);
         Map<String, Integer> overrides = new HashMap<>();
         Set<String> bridged = new HashSet<>();
         for (Class<?> each = lookup.lookupClass(); each != null; each = each.getSuperclass()) {
@@ -138,6 +141,21 @@ public final class JournaledMethods {
             return owner.getDeclaredMethod(GuardedMethod.BODY_PREFIX + method.getName(), parameters);
         } catch (NoSuchMethodException none) {
             return method;
+        }
+    }
+
+    /** Creates a gate whose scopes roll back several journaled calls at once. The class must have such a method. */
+    public CheckpointGate enclosingGate() {
+        Method method = methods.get(0).method();
+        try {
+            Class<?> owner = method.getDeclaringClass();
+            return CheckpointGate.ofAttempts(
+                    owner == type ? lookup : MethodHandles.privateLookupIn(owner, lookup),
+                    method.getName(),
+                    signature(method).substring(method.getName().length()),
+                    false);
+        } catch (IllegalAccessException checkedBefore) {
+            throw new IllegalStateException(checkedBefore);
         }
     }
 

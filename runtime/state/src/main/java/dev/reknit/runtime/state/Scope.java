@@ -45,6 +45,12 @@ public abstract class Scope {
      */
     public abstract void failed(Throwable failure);
 
+    /** Rolls back a trial, without an event, and ends the scope. Returns whether everything was restored. */
+    public boolean rollBack() {
+        failed(new IllegalStateException("the changes were a trial"));
+        return false;
+    }
+
     /** The body of a durable object's method returned an object, which the caller may change later. Does not end the scope. */
     public void returning(@Nullable Object result) {}
 

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,24 @@ public interface ReplicatedStore extends AutoCloseable {
      */
     record Saved(byte[] state, long index, List<TimedCall> later) {}
 
+    /** Calls on a {@link Replica} that can still be rolled back. */
+    interface Trial {
+        /** As {@link Replica#make}. */
+        Outcome make(byte[] call, long millis);
+
+        /** As {@link Replica#save}. */
+        byte[] save();
+
+        /** Returns a hash of all changes so far, in time proportional to them; 0 if it would miss any. */
+        long changeHash();
+
+        /** Returns a hash of the whole state, without the values of the object's own final fields. */
+        long stateHash();
+
+        /** Returns whether the state equals a saved one, in the fields that both have and that a load would set. */
+        boolean holds(byte[] state);
+    }
+
     /** An object as this process has it. The store decides when it changes; calls of its methods that only read may come at any time. */
     interface Replica {
         /** What it is known by, in all processes. */
@@ -58,6 +77,16 @@ public interface ReplicatedStore extends AutoCloseable {
          * @throws RuntimeException if this version of the program cannot make it; nothing has changed
          */
         Outcome make(byte[] call, long millis);
+
+        /** Returns a hash of its code and final fields. Instances with equal variants compute equal outcomes; 0 is unknown. */
+        default long variant() {
+            return 0;
+        }
+
+        /** Runs a task, and rolls back its calls if it returns false or throws. Returns whether they were committed. */
+        default boolean tentatively(Predicate<Trial> task) {
+            throw new UnsupportedOperationException(this + " cannot roll calls back");
+        }
 
         /** The names that its class had. */
         List<String> formerNames();

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.store;
 
+import dev.reknit.runtime.Environment;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,14 @@ public interface StoreProvider {
     default @Nullable ReplicatedStore replicate(StoreSettings settings) {
         return null;
     }
+
+    /**
+     * Reports this provider's settings that have no effect on a store, which any provider is about to open for one
+     * process.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    default void reportIgnored(StoreSettings settings, Environment environment) {}
 
     /**
      * Reads the folder of a stopped cluster member without changing it.

@@ -260,6 +260,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             environment.publish(
                     StoreCode.STORE_URL_IGNORED.at("store " + name, name, "reknit.store." + name + ".type"));
         }
+        providers.values().forEach(each -> each.reportIgnored(settings, environment));
         decorators(settings).forEach(each -> each.validate(settings));
         decorators(settings).forEach(each -> each.prepare(settings, environment));
         try {

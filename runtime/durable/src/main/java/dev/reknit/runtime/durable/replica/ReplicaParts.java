@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.GraphEncoding;
 import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.RecordSink;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
@@ -42,8 +43,17 @@ final class ReplicaParts implements ObjectTable.Listener {
         return table.keeper();
     }
 
+    WrittenHash writtenHash() {
+        return table.writtenHash();
+    }
+
     boolean isSpoiled() {
         return spoiled;
+    }
+
+    /** Notes that a rollback was incomplete. */
+    void spoil() {
+        spoiled = true;
     }
 
     /** Writes all parts, which are watched from now on; gives the number of the object. */

@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.replica;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.lifecycle.DurableClass;
+import dev.reknit.runtime.journal.OrderedCalls;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
@@ -54,7 +55,10 @@ public final class StandIn {
         return selfContained;
     }
 
-    /** Returns the state after all calls; null if an instance of the application might compute another. */
+    /**
+     * Returns the state after the calls, up to the first that another variant has made. Returns null if it executes none,
+     * or if an instance of the application might compute another state.
+     */
     public @Nullable Saved replay(Callable<?> construction, Saved saved) {
         return with(construction, constructed -> replay(constructed, saved));
     }
@@ -84,6 +88,9 @@ public final class StandIn {
         }
         long index = saved.index();
         for (TimedCall each : saved.later()) {
+            if (!OrderedCalls.isOfVariant(each, replica.variant())) {
+                return index == saved.index() ? null : new Saved(replica.save(), index, List.of());
+            }
             Throwable failure = replica.make(each.call(), each.millis()).failure();
             if (failure instanceof NullPointerException || failure instanceof LinkageError) {
                 return null; // The body may need something that the application sets up.

@@ -1,0 +1,183 @@
+package dev.reknit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.NoQuorumException;
+import dev.reknit.OutcomeUnknownException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks linearizability while member processes restart with another setting or method body. */
+@Tag("integration")
+@EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
+@Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RollingUpdatesTest {
+    private static final int UPDATES = Integer.getInteger("reknit.cluster.updates", 8);
+    private static final List<String> NAMES = TestCluster.NAMES;
+
+    /** A total has the sum of the amounts above these bits, and the fees of whichever members decided below them. */
+    private static final int FEE_BITS = 20;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    private final long seed = Long.getLong("reknit.seed", System.nanoTime());
+    private final Random random = new Random(seed);
+    private final String members = TestMember.members("a", "b", "c");
+    private final Map<String, MemberProcess> running = new ConcurrentHashMap<>();
+
+    /** Answers {@code KEY AMOUNT}, where 0 reads and -1 inflates, and queries like {@link MemberProcess#main}. */
+    public static void main(String[] arguments) throws Exception {
+        TestMember member = MemberProcess.member(arguments).postage(Integer.getInteger("postage"));
+        member.start();
+        Map<String, Bills> objects = new HashMap<>();
+        MemberProcess.serve(words -> {
+            if (words[0].equals("stop")) {
+                member.close();
+                return "stopped";
+            } else if (words.length == 1) {
+                return words[0].equals("ready")
+                        ? member.cluster().isReady()
+                        : member.events(ClusterCode.valueOf(words[0]));
+            }
+            Bills bills;
+            synchronized (objects) {
+                if (!objects.containsKey(words[0])) {
+                    objects.put(words[0], member.bills("FlatBilling", words[0], Integer.getInteger("fee")));
+                }
+                bills = objects.get(words[0]);
+            }
+            long amount = Long.parseLong(words[1]);
+            if (amount < 0) {
+                bills.inflate();
+            }
+            return amount > 0 ? bills.bill(amount << FEE_BITS) : bills.billed();
+        });
+    }
+
+    @BeforeEach
+    void startAll() throws Exception {
+        System.out.println("reknit.seed=" + seed + ", logs in " + folder);
+        for (String each : NAMES) {
+            restart(each, 0, 10);
+        }
+        awaitReady();
+    }
+
+    @AfterEach
+    void endAll() {
+        running.values().forEach(MemberProcess::close);
+    }
+
+    @Test
+    void answers_areThoseOfOneObject() throws Exception {
+        for (int update = 1; update <= UPDATES; update++) {
+            for (String victim : NAMES) {
+                String key = "update" + update + victim;
+                boolean large = random.nextBoolean();
+                boolean killed = random.nextBoolean();
+                Waiting.answered(() -> ask("a", key, large ? -1 : 0));
+                Map<Long, Set<Long>> totals = new ConcurrentHashMap<>();
+                Clients clients = new Clients(NAMES, false, 1_000, (member, amount) -> {
+                    long total = ask(member, key, amount);
+                    totals.computeIfAbsent(total >> FEE_BITS, any -> ConcurrentHashMap.newKeySet())
+                            .add(total);
+                    return (int) (total >> FEE_BITS);
+                });
+                Waiting.pass(2_000 + random.nextInt(1_000));
+                if (!killed) {
+                    running.get(victim).stop();
+                }
+                restart(victim, (update + 1) / 2, 10 + update / 2); // The setting and the code change in turn.
+                awaitReady();
+                Waiting.pass(2_000);
+                History history = clients.end();
+
+                System.out.println(key + ": large " + large + ", killed " + killed + ", " + history.size() + " calls, "
+                        + clients.refused() + " refused, " + clients.unanswered() + " unanswered");
+                assertThat(totals.values()).as("%s of seed %s", key, seed).allMatch(each -> each.size() == 1);
+                assertThat(history.isLinearizable())
+                        .as("%s of seed %s", key, seed)
+                        .isTrue();
+            }
+        }
+        assertThat(Files.readString(folder.resolve("a.err"))).contains("CLUSTER_OUTCOME_DIFFERS");
+    }
+
+    @Test
+    void crashOfAllAndAnUpdate_keepsRecordedOutcomes_andReportsTheOthers() throws Exception {
+        restart("c", 3, 10);
+        awaitReady();
+        Waiting.answered(() -> ask("a", "compared", 1));
+        long compared = ask("c", "compared", 1);
+        ask("a", "plain", 1);
+        running.values().forEach(MemberProcess::close);
+
+        restart("a", 7, 10);
+        restart("b", 7, 10);
+        Waiting.answered(() -> ask("a", "compared", 0));
+        assertThat(List.of(ask("a", "compared", 0), ask("b", "compared", 0))).containsOnly(compared);
+        assertThat(running.get("b").ask("plain 0")).startsWith("refused").contains("other code or settings", "c=");
+
+        restart("c", 7, 10);
+        Waiting.answered(() -> ask("b", "plain", 0));
+        assertThat(running.get("b").ask("CLUSTER_REPLAY_UNVERIFIED")).contains("plain");
+        assertThat(ask("a", "plain", 0)).isEqualTo(ask("b", "plain", 0));
+    }
+
+    private long ask(String member, String key, int amount) {
+        String answer = running.get(member).ask(key + " " + amount);
+        if (answer.startsWith("refused") || (answer.equals("unknown") && amount <= 0)) {
+            throw new NoQuorumException(answer, null);
+        } else if (answer.equals("unknown")) {
+            throw new OutcomeUnknownException(key, null);
+        }
+        return Long.parseLong(answer);
+    }
+
+    private void awaitReady() throws Exception {
+        for (MemberProcess each : running.values()) {
+            each.awaitReady();
+        }
+    }
+
+    private void restart(String name, int fee, int postage) throws IOException {
+        if (running.containsKey(name)) {
+            running.get(name).close();
+        }
+        List<String> options = List.of("-XX:TieredStopAtLevel=1", "-Dfee=" + fee, "-Dpostage=" + postage);
+        running.put(
+                name,
+                new MemberProcess(
+                        List.of(),
+                        RollingUpdatesTest.class,
+                        options,
+                        name,
+                        members,
+                        folder,
+                        "electionTimeout",
+                        "2s",
+                        "timeout",
+                        "10s",
+                        "snapshotEvery",
+                        "50",
+                        "compareEvery",
+                        "2s"));
+    }
+}
