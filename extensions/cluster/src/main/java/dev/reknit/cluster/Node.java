@@ -158,8 +158,8 @@ final class Node implements AutoCloseable {
     }
 
     private RaftServer build(Peer as, Machine with) throws IOException {
-        AppendReplies replies = new AppendReplies(
-                new Backtracking(this::nextIndex).andThen(new DurableAcknowledgements(this::isDurable))::apply);
+        AppendReplies replies =
+                new AppendReplies(new Backtracking(this::division), new DurableAcknowledgements(this::isDurable));
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (builder, types) -> reception.serve(as, builder).intercept(replies));
@@ -336,18 +336,14 @@ final class Node implements AutoCloseable {
         return member == null ? -1 : member.getRaftLog().getLastCommittedIndex();
     }
 
-    /** The flush index is read last: until a truncation is done, it counts the entries that were replaced. */
-    private boolean isDurable(long index) {
+    /** The order matters: until a truncation is done, the flush index counts the entries that a later term has replaced. */
+    private boolean isDurable(long index, long term) {
         RaftServer.Division any = division();
         return any != null
                 && machine.logFailure() == null
                 && !machine.awaitsTruncation(index)
-                && index <= any.getRaftLog().getFlushIndex();
-    }
-
-    private long nextIndex() {
-        RaftServer.Division any = division();
-        return any == null ? RaftLog.INVALID_LOG_INDEX : any.getRaftLog().getNextIndex();
+                && index <= any.getRaftLog().getFlushIndex()
+                && any.getInfo().getCurrentTerm() <= term;
     }
 
     /** Returns whether it has applied all entries that are on its disk, and more wait to be written. */

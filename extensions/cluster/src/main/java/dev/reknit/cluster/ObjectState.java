@@ -422,6 +422,10 @@ final class ObjectState {
         }
     }
 
+    boolean isAffectedByVariants() {
+        return differs || haltedAt != Decisions.NONE;
+    }
+
     /** Returns whether to report that the instance has another variant than its callers. */
     boolean takeDifference(long millis) {
         boolean due = differs && decisions.expiresSoon(millis);

@@ -127,7 +127,7 @@ final class Outcomes {
                 throw new OutcomeUnknownException(
                         method
                                 + " is in the log, but the members have different code or settings, and have not agreed on"
-                                + " its outcome. Read the object before you call again. " + undecided.getMessage(),
+                                + " its outcome. Read the object before you call again. " + monitor.advice(),
                         undecided);
             }
         }
@@ -276,6 +276,10 @@ final class Outcomes {
 
     /** Reports differences, and moves on the halted instances for which no caller waits. */
     void maintain() {
+        if (state.changed(ObjectState::isAffectedByVariants).isEmpty()) {
+            waits = Map.of();
+            return;
+        }
         List<Member> differing = state.changed(each -> each.takeDifference(state.millis())).stream()
                 .map(ObjectState::object)
                 .toList();

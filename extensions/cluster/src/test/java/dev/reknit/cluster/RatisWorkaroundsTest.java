@@ -72,8 +72,13 @@ class RatisWorkaroundsTest {
             assertThat(follower.member().getRaftLog().getFlushIndex()).isEqualTo(last);
             assertThat(append(term + 1, common, 2).get().getResult()).isEqualTo(AppendResult.INCONSISTENCY);
 
+            TermIndex replacement = TermIndex.valueOf(term + 1, common.getIndex() + 2);
+            assertThat(append(term + 1, replacement, 0).get().getMatchIndex()).isNegative();
+
             disk.complete(null);
             Waiting.until(() -> append(term + 1, common, 2).get().getResult() == AppendResult.SUCCESS);
+            // A leader that has missed this reply learns it from the next heartbeat.
+            assertThat(append(term + 1, replacement, 0).get().getMatchIndex()).isEqualTo(replacement.getIndex());
         } finally {
             disk.complete(null);
             if (channel != null) {

@@ -75,7 +75,7 @@ class ClusterUuidsTest {
             assertThat(left).isPositive();
         }
         assertThatThrownBy(() -> restart(released, "c"))
-                .hasMessageFindingMatch("entry of kind 11|snapshot is of version 5");
+                .hasMessageFindingMatch("entry of kind 11|snapshot is of version 6");
         members.remove("c").close();
         assertThat(isPredictable(logIn("b"))).isFalse();
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -20,11 +21,15 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills and replaces one member of release 3702339 after the other, while the other two take calls. */
+/**
+ * Kills and replaces one member of an earlier release after the other, while the other two take calls. The property names
+ * the class path of 3702339 or a733de17.
+ */
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "releasedClassPath", matches = ".+")
 class RollingUpgradeTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final List<String> TROUBLES = List.of("DIVERGED", "STUCK", "OUTCOME_DIFFERS", "UNVERIFIED");
 
     private final Map<String, Application> members = new ConcurrentHashMap<>();
     private final Map<String, Long> balances = new ConcurrentHashMap<>();
@@ -54,12 +59,23 @@ class RollingUpgradeTest {
         for (String each : NAMES) {
             upgrade(each);
         }
+        for (FutureTask<Integer> each : startLoads(any -> true, () -> true)) { // The protocol version rises about now.
+            each.get();
+        }
+        members.values().forEach(Application::close);
+        for (String each : NAMES) { // All replay a log with the calls of both releases.
+            assertThat(members.get(each).log()).doesNotContain(TROUBLES);
+            start(Release.THIS_BUILD, each);
+        }
+        for (Application each : members.values()) {
+            each.receive();
+        }
         for (Application each : members.values()) {
             assertThat(each.run("sessions")).startsWith("requests " + requests + "\n");
             for (String owner : balances.keySet()) {
                 deposit(each, owner);
             }
-            assertThat(each.log()).doesNotContain("DIVERGED", "STUCK");
+            assertThat(each.log()).doesNotContain(TROUBLES);
         }
         assertThat(members.get("a").run("delete owner-b0", "accounts"))
                 .contains("owner-b1")
@@ -69,11 +85,7 @@ class RollingUpgradeTest {
 
     private void upgrade(String name) throws Exception {
         AtomicBoolean done = new AtomicBoolean();
-        List<FutureTask<Integer>> loads = NAMES.stream()
-                .filter(each -> !each.equals(name))
-                .map(each -> new FutureTask<>(() -> load(each, done::get)))
-                .toList();
-        loads.forEach(each -> new Thread(each).start());
+        List<FutureTask<Integer>> loads = startLoads(each -> !each.equals(name), done::get);
         try {
             members.get(name).run("lead " + name);
             members.get(name).close();
@@ -85,6 +97,15 @@ class RollingUpgradeTest {
         for (FutureTask<Integer> each : loads) {
             each.get();
         }
+    }
+
+    private List<FutureTask<Integer>> startLoads(Predicate<String> which, BooleanSupplier done) {
+        List<FutureTask<Integer>> loads = NAMES.stream()
+                .filter(which)
+                .map(each -> new FutureTask<>(() -> load(each, done)))
+                .toList();
+        loads.forEach(each -> new Thread(each).start());
+        return loads;
     }
 
     /** Calls an object that all members have, and accounts that only this one has. Returns the number of rounds. */

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * difference only says when a cluster has to compare them.
  */
 final class Variant {
+    private static final int MAX_DEPTH = 16;
+    private static final int MAX_OBJECTS = 10_000;
+
     private static final ClassValue<List<Field>> FINAL_FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
@@ -33,8 +36,10 @@ final class Variant {
         }
     };
 
-    /** The objects on the current path. Immutable objects form small graphs, so shared ones are hashed again. */
+    /** The objects on the current path. A shared one is hashed again, so that the order of a hash table does not count. */
     private final Set<Object> open = Collections.newSetFromMap(new IdentityHashMap<>(4));
+
+    private int objects;
 
     private Variant() {}
 
@@ -46,7 +51,7 @@ final class Variant {
     }
 
     private long ofFields(Object object, Class<?> type) {
-        if (!open.add(object)) {
+        if (open.size() >= MAX_DEPTH || ++objects > MAX_OBJECTS || !open.add(object)) {
             return 0;
         }
         long hash = CodeHash.of(type);
