@@ -540,6 +540,19 @@ final class LogScope extends Scope {
         }
     }
 
+    @Override
+    public boolean rollBack() {
+        try {
+            endInner();
+            List<RestoreFailure> damages = new ArrayList<>(0);
+            int unused = undo(damages);
+            reportTouches();
+            return damages.isEmpty();
+        } finally {
+            end();
+        }
+    }
+
     /** Inner calls that had no stack left to end their scopes failed: this takes back what they did. */
     private void endInner() {
         while (log.depth() > depth + 1) {

@@ -12,14 +12,17 @@ import dev.reknit.runtime.encoding.Settling;
 import dev.reknit.runtime.encoding.StateOwners;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.WrittenHash;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.Journal;
 import dev.reknit.runtime.journal.JournalOwner;
 import dev.reknit.runtime.journal.LogIndex;
 import dev.reknit.runtime.journal.OrderedCalls;
+import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Scope;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.ReplicatedStore;
 import dev.reknit.runtime.store.ReplicatedStore.Outcome;
@@ -31,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +62,16 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private final OrderedCalls calls;
     private final DurableClass type;
     private final Member member;
+    private final long variant;
     private volatile ReplicaParts parts;
 
     /** Whether a journaled call is being made. For whoever has the lock. */
     private boolean making;
+
+    /** Whether those calls are a trial, whose written values are hashed. For whoever has the lock. */
+    private boolean trying;
+
+    private @Nullable CheckpointGate trials;
 
     /** Why it is not used any more; null if it is. */
     private volatile @Nullable String released;
@@ -92,6 +102,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         });
         this.type = type;
         this.member = SharedObjects.member(identity);
+        this.variant = Variant.of(self, type.type());
         this.parts = new ReplicaParts(self, identity, types);
         journal.close(CLOSED);
     }
@@ -329,6 +340,61 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
                 lock.refuse(REFUSED);
             }
         });
+    }
+
+    @Override
+    public long variant() {
+        return variant;
+    }
+
+    @Override
+    public boolean tentatively(Predicate<ReplicatedStore.Trial> task) {
+        return locked(() -> {
+            long hash = journal.hash();
+            lock.refuse(null);
+            making = true;
+            trying = true;
+            try {
+                return inScope(task);
+            } finally {
+                trying = false;
+                making = false;
+                lock.refuse(REFUSED);
+                journal.hash(hash);
+            }
+        });
+    }
+
+    private boolean inScope(Predicate<ReplicatedStore.Trial> task) {
+        if (trials == null) {
+            trials = type.methods().enclosingGate();
+        }
+        ReplicaTrial trial = new ReplicaTrial(this, parts);
+        Scope scope = trials.open(self, null);
+        boolean commits = false;
+        try {
+            commits = task.test(trial);
+            return commits;
+        } finally {
+            if (commits) {
+                scope.succeeded();
+            } else {
+                rollBack(scope, trial);
+            }
+        }
+    }
+
+    private void rollBack(Scope scope, ReplicaTrial trial) {
+        if (!scope.rollBack()) {
+            parts.spoil();
+        } else if (trial.hasSaved()) {
+            parts.watchAll();
+        }
+    }
+
+    @Override
+    public @Nullable WrittenHash writtenHash() {
+        return trying ? parts.writtenHash() : null;
     }
 
     @Override
