@@ -6,6 +6,7 @@ module dev.reknit.durable {
     requires transitive dev.reknit.store;
     requires com.github.benmanes.caffeine;
     requires java.management;
+    requires jdk.unsupported;
     requires static org.jspecify;
 
     exports dev.reknit.runtime.atomic;

@@ -2,6 +2,8 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.internal.StackReserve;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +23,8 @@ enum BuiltIns {
     HOLDERS,
     ENUMS,
     COMPARATORS,
-    VIEWS;
+    VIEWS,
+    PLATFORM;
 
     private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
@@ -29,6 +32,9 @@ enum BuiltIns {
 
     /** Returns the serializer of a JDK class or its tracked subclass; null if there is none. */
     static @Nullable Serializer of(Class<?> type) {
+        if (Charset.class.isAssignableFrom(type) || Path.class.isAssignableFrom(type)) {
+            return PLATFORM.serializers().get(Charset.class.isAssignableFrom(type) ? Charset.class : type);
+        }
         boolean candidate =
                 isOfJdk(type.getName()) || type.getPackageName().equals(TrackedArrayList.class.getPackageName());
         if (!candidate || type.isInterface() || type == Object.class) {
@@ -86,6 +92,7 @@ enum BuiltIns {
             case ENUMS -> Enums.ALL;
             case COMPARATORS -> Comparators.ALL;
             case VIEWS -> Views.ALL;
+            case PLATFORM -> PlatformValues.ALL;
         };
     }
 }

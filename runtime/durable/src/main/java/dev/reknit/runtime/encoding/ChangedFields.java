@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the fields of an object whose class has changed since it was written. For one object and one thread. */
@@ -65,6 +66,12 @@ final class ChangedFields {
     /** Which of today's fields that are not final were not stored, by their places. */
     int[] added() {
         return route.added();
+    }
+
+    int[] addedFinals() {
+        return IntStream.range(0, route.finals())
+                .filter(each -> route.sources()[each] < 0)
+                .toArray();
     }
 
     /** Goes on with the fields that are not final. */

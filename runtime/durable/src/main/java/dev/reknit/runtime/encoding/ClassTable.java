@@ -43,6 +43,11 @@ public final class ClassTable {
         types = readable;
     }
 
+    @Nullable
+    StateTypes types() {
+        return types;
+    }
+
     /** Who finds what is referred to when it is read. */
     StateOwners owners() {
         StateTypes readable = types;
@@ -55,6 +60,7 @@ public final class ClassTable {
         StateTypes readable = types;
         return serializer.id < now.length && now[serializer.id] != 0
                 || readable == null
+                || serializer instanceof UnknownSerializer
                 || readable.find(serializer.descriptor()) != null;
     }
 

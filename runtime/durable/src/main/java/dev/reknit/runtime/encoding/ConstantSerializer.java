@@ -65,7 +65,7 @@ final class ConstantSerializer extends Serializer {
 
     /** The serializer of an object that is a constant of its class or a superclass; null if it is none. */
     static @Nullable Serializer ofConstant(Object object) {
-        for (Class<?> each = object.getClass(); Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+        for (Class<?> each = object.getClass(); hasFields(each); each = each.getSuperclass()) {
             if (of(each).names.containsKey(object)) {
                 return of(each);
             }
@@ -73,9 +73,13 @@ final class ConstantSerializer extends Serializer {
         return null;
     }
 
+    private static boolean hasFields(Class<?> type) {
+        return Saveable.class.isAssignableFrom(type) || Serializers.of(type) instanceof FieldsSerializer;
+    }
+
     /** Whether a class, or a superclass, has any. */
     static boolean hasAny(Class<?> type) {
-        for (Class<?> each = type; Saveable.class.isAssignableFrom(each); each = each.getSuperclass()) {
+        for (Class<?> each = type; hasFields(each); each = each.getSuperclass()) {
             if (!of(each).names.isEmpty()) {
                 return true;
             }

@@ -1,5 +1,7 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.state.CapturableTypes;
+import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
@@ -48,7 +50,9 @@ final class DeclaredTypes {
                 }
             }
             for (Field each : type.getDeclaredFields()) {
-                if (!Modifier.isStatic(each.getModifiers()) && !Modifier.isTransient(each.getModifiers())) {
+                if (!Modifier.isStatic(each.getModifiers())
+                        && (!Modifier.isTransient(each.getModifiers())
+                                || (CapturableTypes.isLibrary(type) && !Serializable.class.isAssignableFrom(type)))) {
                     add(each.getGenericType());
                 }
             }

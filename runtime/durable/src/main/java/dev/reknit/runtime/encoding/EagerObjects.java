@@ -60,7 +60,8 @@ final class EagerObjects {
             searched = true;
             Set<StoredClass> types = new HashSet<>(records);
             stored.classes().stream()
-                    .filter(each -> each.fields().isEmpty() && HASHING.contains(each.descriptor.name()))
+                    .filter(each -> Form.isEager(each.descriptor)
+                            || (each.fields().isEmpty() && HASHING.contains(each.descriptor.name())))
                     .forEach(types::add);
             for (int slot = 0; !types.isEmpty() && slot < stored.slots().count(); slot++) {
                 boolean isThere = stored.slots().classes[slot] != 0;
@@ -141,7 +142,8 @@ final class EagerObjects {
     void forEachBroken(BitSet constructed, Consumer<String> to) {
         @Nullable Object[] objects = stored.slots().objects;
         for (int slot = all.nextSetBit(0); slot >= 0; slot = all.nextSetBit(slot + 1)) {
-            Object made = constructed.get(slot) ? null : objects[slot];
+            Object made =
+                    constructed.get(slot) || Form.of(stored.typeOf(slot).descriptor) != null ? null : objects[slot];
             if ((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Collection<?> has
                     && !(made instanceof Record)) {
                 List<Integer> keys = parts(slot);

@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.Ephemeral;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,13 +53,14 @@ final class FinalFields {
      * @param made what stands for the saved object already; null for nothing
      * @param serializer of the class of the saved object, if it is woven
      */
-    static void check(Object there, @Nullable Object made, Descriptor then, @Nullable Serializer serializer) {
+    static void check(
+            Object there, @Nullable Object made, Descriptor then, @Nullable Serializer serializer, Serializer today) {
         if (made != null) {
             throw new StateReadException("Two final fields refer to two objects of " + then.name()
                     + ", and the saved state has one object for both. Let the constructor set both to the same, or make one"
                     + " not final.");
         }
-        if (!fits(there, then, serializer)) {
+        if (!fits(today, then, serializer)) {
             throw new StateReadException("A final field refers to a "
                     + there.getClass().getName() + ", and the saved state has a " + then.name()
                     + " for it. Create that type in the constructor, or make the field not final.");
@@ -80,16 +82,18 @@ final class FinalFields {
 
     /** As {@link #check}, for the durable object itself. */
     static void checkRoot(Object there, Descriptor then, @Nullable Serializer serializer) {
-        if (!fits(there, then, serializer)) {
+        if (!fits(MadeSerializer.ofThere(there), then, serializer)) {
             String now = there.getClass().getName();
             throw new StateReadException("it was saved as " + then.name() + ", and is constructed as " + now
                     + " now. Construct the former, or give " + now + " a @Checkpointed(name = \"...\") of its own");
         }
     }
 
-    private static boolean fits(Object there, Descriptor then, @Nullable Serializer serializer) {
-        Serializer today = MadeSerializer.ofThere(there);
+    private static boolean fits(Serializer today, Descriptor then, @Nullable Serializer serializer) {
         Descriptor now = today.descriptor();
+        if (today instanceof FormSerializer || today instanceof FieldsSerializer || Form.of(then) != null) {
+            return today.shapes().get(today.shapes().size() - 1).isNamed(then.name()) && now.kind() == then.kind();
+        }
         return serializer == null
                 ? now.kind() == then.kind() && now.contents() == then.contents()
                 : serializer == today;
@@ -141,7 +145,10 @@ final class FinalFields {
         try {
             field.setAccessible(true);
             Object now = field.get(there);
-            if (now != null && (!Serializers.isInline(now) || SaveableSerializer.isInjected(now))) {
+            if (now != null
+                    && (!Serializers.isInline(now)
+                            || now instanceof InstantSource
+                            || SaveableSerializer.isInjected(now))) {
                 return false; // Such as another durable object, which reading would construct.
             }
             Object then = in.boxed(letter);

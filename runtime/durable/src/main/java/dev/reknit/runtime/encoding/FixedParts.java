@@ -34,7 +34,9 @@ final class FixedParts {
     /** Whether objects get all that they hold when they are made. */
     static boolean isFixed(Descriptor type) {
         return type.finals() == type.fields().size()
-                && (type.contents() == Contents.NONE || ImmutableCollectionSerializers.isFixed(type.name()));
+                && (type.contents() == Contents.NONE
+                        || Form.of(type) == Form.IMMUTABLE
+                        || ImmutableCollectionSerializers.isFixed(type.name()));
     }
 
     /**
@@ -46,7 +48,9 @@ final class FixedParts {
         StoredClass type = stored.typeOf(slot);
         ByteInput in = stored.input(slot);
         in.at = stored.slots().starts[slot];
-        if (there instanceof Record record) {
+        if (Form.of(type.descriptor) != null) {
+            refillForm(type, in, there);
+        } else if (there instanceof Record record) {
             refill(type, in, record);
         } else if (there instanceof Map<?, ?> map && map.size() > 1) {
             refill(in, map);
@@ -62,6 +66,27 @@ final class FixedParts {
                 pair(saved, held, there);
             }
         }
+    }
+
+    /** Pairs by position, which is safe only while the keys and other values between the objects are the same. */
+    private void refillForm(StoredClass type, ByteInput in, Object there) {
+        List<Long> saved = new ArrayList<>();
+        stored.scan().made(type, new ByteInput(in.bytes, in.at, in.end), saved::add);
+        List<@Nullable Object> contents = FormSerializer.contents(there);
+        stored.scan().skip('L', in, null);
+        boolean isAligned = true;
+        for (Object each : contents.subList(Math.min(1, contents.size()), contents.size())) {
+            isAligned = isAligned && !in.atEnd() && matches(in, each);
+        }
+        pair(saved, isAligned ? held(to -> Serializers.of(there).write(there, to)) : List.of(), there);
+    }
+
+    private boolean matches(ByteInput in, @Nullable Object value) {
+        boolean isObject = in.bytes[in.at] == Tag.OBJECT;
+        if (isObject || in.bytes[in.at] == Tag.NULL || !Serializers.isInline(value)) {
+            return next('L', in).isEmpty() == Serializers.isInline(value);
+        }
+        return graph.value(in).equals(value);
     }
 
     /** A set has no order. Its elements are known by their classes and the values of their final fields, such as a name. */

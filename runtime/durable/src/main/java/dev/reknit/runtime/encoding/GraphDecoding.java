@@ -2,11 +2,13 @@ package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.encoding.StoredGraph.Piece;
 import dev.reknit.runtime.internal.Host;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +38,10 @@ public final class GraphDecoding {
     private final StateReader reader = new StateReader(this);
     private final DeferredContents late = new DeferredContents(this, stored);
     private final FixedParts fixed = new FixedParts(this);
+    private final AssignedFinals assigned = new AssignedFinals(this);
+
+    /** The comparators and clocks that the constructor of the root has set. */
+    private Map<ConstructorValues.Name, Object> constructed = Map.of();
 
     /** What is done when all final fields are known. */
     private final List<Runnable> afterFinals = new ArrayList<>(0);
@@ -96,6 +102,7 @@ public final class GraphDecoding {
      */
     public Object read(long number) {
         return ApplicationCode.run(() -> {
+            types.admit(stored.classes());
             Object made = object(number);
             finish();
             return made;
@@ -109,6 +116,7 @@ public final class GraphDecoding {
      */
     public void fill(Object root, long number) {
         ApplicationCode.run(() -> {
+            prepare(root);
             StoredClass type = stored.typeOf(stored.slot(number));
             Serializer saved = serializer(type);
             this.root = root;
@@ -133,7 +141,8 @@ public final class GraphDecoding {
         type.levels()
                 .forEach(level -> level.fields().forEach(each -> names.put(each, level.name() + '.' + each.name())));
         Map<String, @Nullable Object> values = new HashMap<>();
-        slots.objects[slot] = live;
+        prepare(live);
+slots.objects[slot] = live;
         settled.set(slot);
         notifies = false;
         Object unused = ApplicationCode.run(() -> {
@@ -152,7 +161,13 @@ public final class GraphDecoding {
         return values;
     }
 
-    /** The arguments of a call, which stand before the objects that they refer to. */
+    private void prepare(Object durable) {
+types.admit(stored.classes());
+for (StoredClass each : stored.classes()) {
+if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = ConstructorValues.of(durable); }
+}}
+
+/** The arguments of a call, which stand before the objects that they refer to. */
     @Nullable
     Object[] arguments(
             byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> today, Map<Integer, Object> there) {
@@ -281,6 +296,44 @@ public final class GraphDecoding {
         return types.owners();
     }
 
+    StateTypes types() {
+        return types;
+    }
+
+    @Nullable
+    Object constructed(ConstructorValues.Name name) {
+        return constructed.get(name);
+    }
+
+    void outdated() {
+        converted = true;
+    }
+
+    /** Runs an action once all objects in final fields are paired with saved ones. */
+    void afterFinals(Runnable action) {
+        afterFinals.add(action);
+    }
+
+    /** Returns whether a saved object takes the place of the one in a final field, instead of filling it. */
+    boolean isReplaced(long number) {
+        return assigned.isReplaced(stored.slot(number));
+    }
+
+    boolean isInFinalCycle(int slot) {
+        BitSet seen = new BitSet();
+        Deque<Integer> ahead = new ArrayDeque<>(List.of(slot));
+        for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
+            stored.scan().made(stored.typeOf(next), stored.input(next), number -> {
+                int to = stored.slot(number);
+                if (slots.objects[to] == null && !seen.get(to)) {
+                    seen.set(to);
+                    ahead.add(to);
+                }
+            });
+        }
+        return seen.get(slot);
+    }
+
     StoredGraph stored() {
         return stored;
     }
@@ -293,8 +346,19 @@ public final class GraphDecoding {
         return reader;
     }
 
-    private static Serializer formNow(Object made) {
-        return made instanceof UnknownObject unknown ? unknown.serializer : MadeSerializer.ofThere(made);
+    /** A library object is read the way it was stored, whichever way its class is saved today. */
+    private Serializer formNow(int slot, Object made) {
+        if (made instanceof UnknownObject unknown) {
+            return unknown.serializer;
+        }
+        Serializer today = MadeSerializer.ofThere(made);
+        if (today instanceof FormSerializer
+                || today instanceof FieldsSerializer
+                || Form.of(stored.typeOf(slot).descriptor) != null) {
+            Serializer saved = stored.typeOf(slot).serializer(types);
+            return saved.type() == made.getClass() || (slots.objects[slot] == made && !given.get(slot)) ? saved : today;
+        }
+        return today;
     }
 
     /** Says whether what is read next is for a field that is not there any more; returns what was said before. */
@@ -470,7 +534,7 @@ public final class GraphDecoding {
     void load(int slot) {
         StoredClass type = stored.typeOf(slot);
         Object made = Objects.requireNonNull(slots.objects[slot]);
-        Serializer serializer = formNow(made);
+        Serializer serializer = formNow(slot, made);
         StateReader.Place place = reader.leave();
         reader.enter(stored.part(slots.parts[slot]), slots.places[slot], slots.ends[slot], -1);
         reader.begin(type);
@@ -501,7 +565,7 @@ public final class GraphDecoding {
      */
     void fill(int slot, int from, int at, int count) {
         Object made = Objects.requireNonNull(slots.objects[slot]);
-        Serializer serializer = formNow(made);
+        Serializer serializer = formNow(slot, made);
         List<Piece> more = stored.pieces(slot);
         int index = count;
         lenient = lenientSlots.get(slot);
@@ -548,7 +612,7 @@ public final class GraphDecoding {
     /** Empties an object; gives the place where its contents begin. */
     int empty(int slot) {
         Object made = Objects.requireNonNull(slots.objects[slot]);
-        formNow(made).clear(made);
+        formNow(slot, made).clear(made);
         ByteInput in = stored.input(slot);
         in.at = slots.starts[slot];
         stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
@@ -556,7 +620,7 @@ public final class GraphDecoding {
     }
 
     private int fill(int slot, Object made, Serializer serializer, int index) {
-        int before = keys(made);
+        int before = serializer instanceof FormSerializer ? -1 : keys(made);
         int reached = serializer.fill(made, reader, index);
         if (before >= 0 && keys(made) - before < reached - index) {
             late.collapsed(slot);
@@ -605,11 +669,17 @@ public final class GraphDecoding {
                 return;
             }
         }
-        Serializer serializer = formNow(there);
+        Serializer serializer = formNow(slot, there);
         if (slots.objects[slot] == there) {
             return;
         }
         FinalFields.checkStillWoven(serializer, type.descriptor);
+        if (Form.of(serializer.descriptor()) == Form.IMMUTABLE && FixedParts.isFixed(type.descriptor)) {
+            if (fixed.leadsToChange(number)) {
+                fixed.refill(slot, there);
+            }
+            return;
+        }
         if (!serializer.fillsLater()) {
             refillFixed(slot, there, serializer);
             return;
@@ -619,7 +689,11 @@ public final class GraphDecoding {
             return; // Nor what could not be changed when it was written.
         }
         FinalFields.check(
-                there, slots.objects[slot], type.descriptor, saved instanceof SaveableSerializer ? saved : null);
+                there,
+                slots.objects[slot],
+                type.descriptor,
+                saved instanceof SaveableSerializer ? saved : null,
+                serializer);
         slots.objects[slot] = there;
         given.set(slot);
         underWay.set(slot);
@@ -628,6 +702,7 @@ public final class GraphDecoding {
         reader.enter(stored.part(slots.parts[slot]), slots.places[slot], slots.ends[slot], slot);
         reader.begin(type);
         if (serializer instanceof SaveableSerializer) {
+            assigned.assign(there, serializer, slot, reader);
             differing.addAll(FinalFields.differing(there, type, reader, this));
         }
         serializer.refill(there, reader);

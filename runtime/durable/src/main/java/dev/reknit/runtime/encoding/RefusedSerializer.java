@@ -36,13 +36,24 @@ final class RefusedSerializer extends Serializer {
     }
 
     @Override
+    Serializer of(Object object) {
+        return ConstructorValues.isNamed(object) ? ConstructorValues.SERIALIZER : this;
+    }
+
+    @Override
     void put(Object object, StateWriter to) {
-        throw to.refusal("a " + type().getTypeName() + ", " + reason, type());
+        if (!ConstructorValues.put(object, to)) {
+            throw refusal(to);
+        }
     }
 
     @Override
     void write(Object object, StateWriter to) {
-        put(object, to);
+        throw refusal(to);
+    }
+
+    private RuntimeException refusal(StateWriter to) {
+        return to.refusal("a " + type().getTypeName() + ", " + reason, type());
     }
 
     @Override

@@ -13,6 +13,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The serializer of a woven class. */
@@ -20,6 +22,7 @@ final class SaveableSerializer extends Serializer {
     /** Those that the shapes are of. */
     private final List<Class<?>> classes;
 
+    private final Map<Integer, Field> fields = new ConcurrentHashMap<>();
     private final @Nullable MethodHandle constructor;
 
     /** Whether its objects have a state of their own. */
@@ -54,6 +57,11 @@ final class SaveableSerializer extends Serializer {
     /** Returns whether a final field of a durable object holds a container's bean, which is not part of its state. */
     static boolean isInjected(@Nullable Object value) {
         return Host.isComponent(value) && value != null && !isOwner(value);
+    }
+
+    /** Returns whether the value of a final field of a durable object is a bean or a lock, and so is not saved. */
+    static boolean isSupplied(Object value) {
+        return value.getClass() == Object.class || isInjected(value);
     }
 
     /** Who listens to changes of an object; null if nobody does. */
@@ -164,7 +172,11 @@ final class SaveableSerializer extends Serializer {
                     + (owns ? ", which is a separate durable object" : ", which is abstract now"));
         }
         try {
-            return (Object) constructor.invokeExact(from);
+            Object made = (Object) constructor.invokeExact(from);
+            for (int each : from.addedFinals()) {
+                ConstructorValues.initialize(field(each), made);
+            }
+            return made;
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -179,49 +191,35 @@ final class SaveableSerializer extends Serializer {
 
     @Override
     void reload(Object there, StateReader from) {
-        List<Given> given = new ArrayList<>();
-        for (int each : from.added()) {
-            given.add(given(each, there));
-        }
-        load(there, from);
-        given.forEach(each -> each.putBack(there));
+        keepAdded(there, from);
     }
 
-    /** What a constructor has put into a field. */
-    private record Given(Field field, @Nullable Object value) {
-        void putBack(Object into) {
-            try {
-                field.set(into, value);
-            } catch (IllegalAccessException impossible) {
-                throw new AssertionError(impossible);
-            }
-        }
+    @Override
+    Field field(int place) {
+        return fields.computeIfAbsent(place, this::find);
     }
 
-    /** By the place of a field among those of all levels, final ones first. */
-    private Given given(int place, Object there) {
-        int at = place;
-        for (boolean isFinal : new boolean[] {true, false}) {
-            for (int level = 0; level < classes.size(); level++) {
-                for (Shape.Field each : shapes().get(level).fields()) {
-                    if (each.isFinal() == isFinal && at-- == 0) {
-                        return given(classes.get(level), each.name(), there);
-                    }
+    private Field find(int place) {
+        Shape.Field wanted = descriptor().fields().get(place);
+        for (int level = 0; level < classes.size(); level++) {
+            for (Shape.Field each : descriptor().levels().get(level).fields()) {
+                if (each == wanted) {
+                    return accessible(classes.get(level), each.name());
                 }
             }
         }
         throw new AssertionError("no field " + place + " of " + type().getName());
     }
 
-    private static Given given(Class<?> type, String name, Object there) {
+    private static Field accessible(Class<?> type, String name) {
         try {
             Field field = type.getDeclaredField(name);
             field.setAccessible(true);
-            return new Given(field, field.get(there));
+            return field;
         } catch (ReflectiveOperationException | RuntimeException closed) {
             throw new StateReadException(
-                    "The field " + type.getName() + '.' + name + " is new, and its initial value cannot be read ("
-                            + closed + "): open its package to Reknit",
+                    "The field " + type.getName() + '.' + name + " cannot be accessed (" + closed
+                            + "): open its package to Reknit",
                     closed);
         }
     }

@@ -97,7 +97,7 @@ final class Scan {
         for (int i = 0; i < type.finals; i++) {
             skip(descriptor.fields().get(i).letter(), in, numbers);
         }
-        if (ImmutableCollectionSerializers.isNamed(descriptor.name())) {
+        if (Form.isEager(descriptor) || ImmutableCollectionSerializers.isNamed(descriptor.name())) {
             contents(descriptor, in, numbers);
         }
     }

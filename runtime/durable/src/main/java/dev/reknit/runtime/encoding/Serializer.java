@@ -1,6 +1,9 @@
 package dev.reknit.runtime.encoding;
 
+import java.lang.reflect.Field;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +85,21 @@ abstract class Serializer {
     /** The same for an object that its own constructor made: what is not saved keeps what that has given it. */
     void reload(Object there, StateReader from) {
         load(there, from);
+    }
+
+    /** Loads an object, and leaves the constructor's values in the fields that were not stored. */
+    final void keepAdded(Object there, StateReader from) {
+        Map<Field, @Nullable Object> added = new HashMap<>();
+        for (int each : from.added()) {
+            added.put(field(each), Instances.get(field(each), there));
+        }
+        load(there, from);
+        added.forEach((field, value) -> Instances.set(field, there, value));
+    }
+
+    /** Returns the accessible field at a place of the descriptor, for a class that is saved field by field. */
+    Field field(int place) {
+        throw new AssertionError(descriptor.name() + " has no fields");
     }
 
     /** Takes the final fields for an object that is there already. */

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.GeneratedClasses;
+import dev.reknit.runtime.state.CapturableTypes;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the serializer of a class. */
@@ -29,6 +30,9 @@ final class Serializers {
         if (serializer != null) {
             return serializer;
         }
+        if (type == Monitor.class) {
+            return Monitor.SERIALIZER;
+        }
         if (type == UnknownObject.class) {
             return UnknownSerializer.ANY;
         }
@@ -38,7 +42,7 @@ final class Serializers {
         if (Enum.class.isAssignableFrom(type)) {
             return type.isEnum() ? new EnumSerializer(type) : of(type.getSuperclass());
         }
-        if (Saveable.class.isAssignableFrom(type)) {
+        if (Saveable.class.isAssignableFrom(type) && !CapturableTypes.isLibrary(type)) {
             Class<?> woven = GeneratedClasses.bean(type);
             return woven != type && Saveable.class.isAssignableFrom(woven)
                     ? new MadeSerializer(type, of(woven))
@@ -48,7 +52,12 @@ final class Serializers {
         if (codec != null) {
             return codec;
         }
-        return type.isRecord() ? RecordSerializer.of(type) : new RefusedSerializer(type, reason(type));
+        if (type.isRecord()) {
+            return RecordSerializer.of(type);
+        }
+        boolean isLibrary =
+                !type.isInterface() && CapturableTypes.hasLibraryState(type) && RefusedSerializer.reason(type) == null;
+        return isLibrary ? LibraryTypes.serializer(type) : new RefusedSerializer(type, reason(type));
     }
 
     private static String reason(Class<?> type) {

@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.runtime.state.Digest;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -59,7 +60,10 @@ public record StateHash(long value, Map<String, Integer> classes) {
             for (int round = 0; round < ROUNDS; round++) {
                 long[] next = hashes.clone();
                 for (int slot = 0; slot < next.length; slot++) {
-                    if (stored.typeOf(slot).descriptor.contents().size == 0) {
+                    if (Form.of(stored.typeOf(slot).descriptor) != null) {
+                        next[slot] = ofForm(
+                                ((StateNode.Elements) tree.node(stored.slots().number(slot))).elements());
+                    } else if (stored.typeOf(slot).descriptor.contents().size == 0) {
                         next[slot] = of(tree.node(stored.slots().number(slot)));
                     } else if (round == 0) {
                         next[slot] = ofPrimitives(slot);
@@ -68,6 +72,14 @@ public record StateHash(long value, Map<String, Integer> classes) {
                 hashes = next;
             }
             return new StateHash(Arrays.stream(hashes).distinct().sum(), Map.copyOf(classes));
+        }
+
+        /** A library's hash table writes its entries in an order that depends on its history, so order is ignored. */
+        private long ofForm(List<StateNode> contents) {
+            String bytes = String.valueOf(((StateNode.Value) contents.get(0)).value());
+            return pair(
+                    bytes.chars().mapToLong(each -> Digest.mix(1, each)).sum(),
+                    contents.stream().skip(1).mapToLong(this::of).sum());
         }
 
         private long ofPrimitives(int slot) {

@@ -104,6 +104,46 @@ public final class StateReader extends ByteInput {
         return changed == null ? new int[0] : changed.added();
     }
 
+    /** Returns the places of today's final fields that were not stored. */
+    int[] addedFinals() {
+        return changed == null ? new int[0] : changed.addedFinals();
+    }
+
+    StateTypes types() {
+        return graph.types();
+    }
+
+    /** Returns a value that the constructor of the durable object has set; null if it has not. */
+    @Nullable
+    Object constructed(ConstructorValues.Name name) {
+        return graph.constructed(name);
+    }
+
+    /** Notes that no checkpoint has all objects of the state that is being read. */
+    void outdated() {
+        graph.outdated();
+    }
+
+    /** Returns whether the remaining contents refer to an object that has a record of its own. */
+    boolean refersToObjects() {
+        boolean[] any = {false};
+        for (ByteInput in = new ByteInput(bytes, at, end); !in.atEnd() && !any[0]; ) {
+            graph.stored().scan().skip('L', in, number -> any[0] = true);
+        }
+        return any[0];
+    }
+
+    /** Returns whether creating the contents of the current object needs that object. */
+    boolean isInFinalCycle() {
+        return graph.isInFinalCycle(slot);
+    }
+
+    /** As {@link #mustWait}, for contents that are read all at once. */
+    boolean mustWaitForAll() {
+        waiting |= !graph.late().isNow() && refersToObjects();
+        return waiting;
+    }
+
     boolean isMapped() {
         return changed != null;
     }
@@ -165,7 +205,10 @@ public final class StateReader extends ByteInput {
         if (changed != null && !changed.goToNext(this)) {
             return;
         }
-        if (at < end && bytes[at] == Tag.OBJECT && graph.claim(slot, there)) {
+        if (at < end
+                && bytes[at] == Tag.OBJECT
+                && graph.claim(slot, there)
+                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number())) {
             at++;
             graph.refill(number(), there);
         } else {

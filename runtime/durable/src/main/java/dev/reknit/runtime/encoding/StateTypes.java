@@ -1,5 +1,6 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.state.CapturableTypes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,8 +26,16 @@ public final class StateTypes {
     /** The classes that were given by name. */
     private final List<Class<?>> declared;
 
+    /** The class of the durable object; null if there is none. */
+    private final @Nullable Class<?> root;
+
     private StateTypes(
-            @Nullable ClassLoader loader, StateOwners owners, List<Class<?>> declared, Map<String, Class<?>> byName) {
+            @Nullable ClassLoader loader,
+            StateOwners owners,
+            List<Class<?>> declared,
+            Map<String, Class<?>> byName,
+            @Nullable Class<?> root) {
+        this.root = root;
         this.byName = byName;
         this.declared = declared;
         this.loader = loader;
@@ -57,7 +66,7 @@ public final class StateTypes {
                 continue; // It is missed when there is an object of it.
             }
         }
-        StateTypes types = new StateTypes(loader, owners, List.copyOf(named), new ConcurrentHashMap<>());
+        StateTypes types = new StateTypes(loader, owners, List.copyOf(named), new ConcurrentHashMap<>(), null);
         DeclaredTypes.from(named).forEach(types::add);
         named.forEach(types::add);
         return types;
@@ -65,7 +74,21 @@ public final class StateTypes {
 
     /** Returns the same classes for the state of another object, without resolving them again. */
     public StateTypes with(StateOwners otherOwners) {
-        return new StateTypes(loader, otherOwners, declared, byName);
+        return new StateTypes(loader, otherOwners, declared, byName, root);
+    }
+
+    /** Returns the classes of the state of a durable class: those with the given names, and those that they lead to. */
+    public static StateTypes ofDurable(Class<?> root, Collection<String> names) {
+        CapturableTypes.addApplication(root);
+        StateTypes types = of(root.getClassLoader(), names);
+        return new StateTypes(types.loader, types.owners, types.declared, types.byName, root);
+    }
+
+    /** Returns whether a name is that of the durable class, or of one of its superclasses. */
+    boolean isRoot(String name) {
+        return root != null
+                && FieldsSerializer.levels(root).stream()
+                        .anyMatch(each -> each.getName().equals(name));
     }
 
     private void add(Class<?> type) {
@@ -85,7 +108,7 @@ public final class StateTypes {
     @Nullable
     Serializer find(Descriptor descriptor) {
         String name = descriptor.name();
-        Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : BuiltIns.named(name);
+        Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(name);
         if (built != null) {
             Serializer former = built.shapes().equals(descriptor.levels()) ? null : Former.of(descriptor);
             return former != null ? former : checked(built, descriptor);
@@ -97,7 +120,16 @@ public final class StateTypes {
         if (descriptor.kind() == Kind.NAMED) {
             return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);
         }
-        return checked(Serializers.of(type), descriptor);
+        Serializer today = Serializers.of(type);
+        boolean isLibrary = today instanceof FormSerializer || today instanceof FieldsSerializer;
+        return checked(isLibrary ? LibraryTypes.stored(today, descriptor) : today, descriptor);
+    }
+
+    private static @Nullable Serializer builtIn(String name) {
+        if (name.equals(ConstructorValues.NAME)) {
+            return ConstructorValues.SERIALIZER;
+        }
+        return name.equals(Object.class.getName()) ? Monitor.SERIALIZER : BuiltIns.named(name);
     }
 
     /**
@@ -119,7 +151,9 @@ public final class StateTypes {
         return owners;
     }
 
-    private @Nullable Class<?> named(String name) {
+    /** Returns the allowed class with a name or a former name; null if there is none. */
+    @Nullable
+    Class<?> named(String name) {
         Class<?> known = byName.get(name);
         if (known != null) {
             return known;
@@ -129,7 +163,65 @@ public final class StateTypes {
             return platform;
         }
         Class<?> data = data(name);
-        return data != null ? data : later(name);
+        Class<?> found = data != null ? data : library(name);
+        return found != null ? found : later(name);
+    }
+
+    /** Admits the library classes of a store before any is needed, since the fields of one may lead to another. */
+    void admit(List<StoredClass> stored) {
+        for (int before = -1; before != byName.size(); ) {
+            before = byName.size();
+            for (StoredClass each : stored) {
+                Descriptor type = each.descriptor;
+                if ((type.kind() == Kind.OBJECT || Form.of(type) != null) && !byName.containsKey(type.name())) {
+                    Class<?> unused = library(type.name());
+                }
+            }
+        }
+    }
+
+    private @Nullable Class<?> library(String name) {
+        if (loader == null || name.startsWith("java.")) {
+            return null;
+        }
+        try {
+            Class<?> type = Class.forName(name, false, loader);
+            if (!isAllowedLibrary(type) || Serializers.of(type) instanceof RefusedSerializer) {
+                return null;
+            }
+            DeclaredTypes.from(List.of(type)).forEach(this::add);
+            return type;
+        } catch (ClassNotFoundException | LinkageError gone) {
+            return null;
+        }
+    }
+
+    /** The allow-list: known data types, and the subtypes and package neighbours of the library types that fields declare. */
+    private boolean isAllowedLibrary(Class<?> type) {
+        return CapturableTypes.hasLibraryState(type)
+                && (LibraryTypes.isKnown(type)
+                        || byName.values().stream()
+                                .anyMatch(each -> each.isAssignableFrom(type)
+                                        || (CapturableTypes.isLibrary(each)
+                                                && each.getPackageName().equals(type.getPackageName()))));
+    }
+
+    /** Returns whether the serialized form of a library object may name a class, such as its proxy or a type of keys. */
+    boolean isAllowedInForm(Class<?> type, Class<?> host) {
+        if (type.isArray()) {
+            return isAllowedInForm(type.getComponentType(), host);
+        }
+        return isPlatform(type)
+                || FieldsSerializer.levels(host).stream()
+                        .anyMatch(each -> each.getPackageName().equals(type.getPackageName()))
+                || named(type.getName()) == type
+                || isAllowedLibrary(type);
+    }
+
+    /** Loads a class that the serialized form of a library object names, without initializing it. */
+    Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
+        Class<?> known = byName.get(name);
+        return known != null ? known : Class.forName(name, false, loader != null ? loader : host.getClassLoader());
     }
 
     /**

@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
 
     private int cutAt = Integer.MAX_VALUE;
     private @Nullable ReferencePath trace;
+    private @Nullable Consumer<Object> unsaveable;
     private boolean given;
 
     /** The class that was asked for last, and its serializer. */
@@ -89,7 +91,7 @@ public sealed class StateWriter permits FieldSum, FieldValues {
 
     public void putReference(@Nullable Object value) {
         references++;
-        if (value == null || (given && SaveableSerializer.isInjected(value))) {
+        if (value == null || (given && SaveableSerializer.isSupplied(value))) {
             putByte((byte) Tag.NULL);
         } else if (value instanceof String text) {
             putText(text);
@@ -121,6 +123,17 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     /** Says whether what is put now is for fields that a constructor will have set when it is read. */
     void given(boolean is) {
         given = is;
+    }
+
+    /** Returns the classes that can be read back; null for any. */
+    @Nullable
+    StateTypes types() {
+        return classes.types();
+    }
+
+    /** Returns whether arguments are written, which are read without the durable object. */
+    boolean isForCall() {
+        return numbers instanceof CallNumbers;
     }
 
     StateOwners owners() {
@@ -260,6 +273,11 @@ public sealed class StateWriter permits FieldSum, FieldValues {
     /** The number of a class, of which objects can be made again. */
     int classOf(Serializer serializer) {
         if (!classes.mayComeBack(serializer)) {
+            if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
+                throw refusal(
+                        "a " + serializer.type().getTypeName()
+                                + ", which is a library class that no declared type of the state leads to: declare a field as that class or as one of the library's supertypes, provide a StateCodec for it, or mark the field @Ephemeral");
+            }
             throw refusal("a " + serializer.type().getTypeName()
                     + ", whose class is not found by the class loader of the object that is saved: use one class"
                     + " loader for both");
@@ -294,6 +312,18 @@ public sealed class StateWriter permits FieldSum, FieldValues {
         if (at >= cutAt && cut != null) {
             cut.run();
         }
+    }
+
+    /** Passes values without a serializer to a consumer, instead of rejecting them. */
+    void unsaveable(Consumer<Object> to) {
+        unsaveable = to;
+    }
+
+    boolean takesUnsaveable(Object value) {
+        if (unsaveable != null) {
+            unsaveable.accept(value);
+        }
+        return unsaveable != null;
     }
 
     void trace(ReferencePath to) {

@@ -33,6 +33,9 @@ final class StoredClass {
 
     /** Whether the class is as it was; true if it was not needed. */
     boolean isCurrent() {
+        if (serializer instanceof FormSerializer || serializer instanceof FieldsSerializer) {
+            return Serializers.of(serializer.type()).descriptor().equals(descriptor);
+        }
         return serializer == null || serializer.descriptor().equals(descriptor);
     }
 

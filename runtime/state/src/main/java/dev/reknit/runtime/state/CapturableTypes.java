@@ -58,4 +58,29 @@ public final class CapturableTypes {
         TypeRules.Rule rule = TypeRules.named(className);
         return rule != null && rule.kind() == Kind.UNKNOWN;
     }
+
+    /** Returns false for loggers, locks, threads and the other types that rollback shares or rejects. */
+    public static boolean isData(Class<?> type) {
+        return TypeRules.find(type) == null;
+    }
+
+    /** Counts the top-level packages of a durable class as the application's, and not as a library's. */
+    public static void addApplication(Class<?> type) {
+        Libraries.addApplication(type);
+    }
+
+    /** Returns the prefix that the names of an application's classes share, such as {@code com.acme.}. */
+    public static String packagesOf(String name, char separator) {
+        return Libraries.packagesOf(name, separator);
+    }
+
+    /** Returns whether a class is neither woven nor in the application's packages, so that its transient fields are state. */
+    public static boolean isLibrary(Class<?> type) {
+        return Libraries.isLibrary(type);
+    }
+
+    /** Returns whether a class belongs to a library, or inherits fields from one. */
+    public static boolean hasLibraryState(Class<?> type) {
+        return Libraries.hasLibraryState(type);
+    }
 }

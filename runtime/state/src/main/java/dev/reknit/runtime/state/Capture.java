@@ -36,7 +36,10 @@ final class Capture implements Codec.References {
     /** Where the contents are whose references are being taken; null for a root. */
     private @Nullable ObjectPath place;
 
-    private record Found(Object object, ObjectPath place, CaptureLayout layout) {}
+    /** Whether those references are behind a transient field, where an object that cannot be captured is skipped. */
+    private boolean optional;
+
+    private record Found(Object object, ObjectPath place, CaptureLayout layout, boolean optional) {}
 
     /**
      * Begins a walk.
@@ -104,7 +107,9 @@ final class Capture implements Codec.References {
             contents = codec.read(object);
         } catch (Exception | LinkageError failure) {
             String reason = "reading " + object.getClass().getName() + " threw " + failure;
-            leaveOut(new Unsaved(object, found.place(), reason, failure));
+            if (!found.optional()) {
+                leaveOut(new Unsaved(object, found.place(), reason, failure));
+            }
             return;
         } catch (Error fatal) {
             throw fatal;
@@ -118,6 +123,7 @@ final class Capture implements Codec.References {
             largest = found.place();
         }
         place = found.place();
+        optional = found.optional() || (codec instanceof FieldsCodec fields && fields.isTransient());
         codec.references(contents, this);
     }
 
@@ -158,16 +164,24 @@ final class Capture implements Codec.References {
         if (layout.isShared() || (durable && !(target instanceof Tracked) && Host.isComponent(target))) {
             return;
         }
+        if (optional && (layout.refusal() != null || isEntrySet(target))) {
+            return;
+        }
         if (seen.add(target)) {
             added.add(target);
             ObjectPath at = new ObjectPath(place, step);
             if (layout.refusal() == null) {
-                found.add(new Found(target, at, layout));
+                found.add(new Found(target, at, layout, optional));
             } else {
                 String reason = "it is a " + target.getClass().getName() + ", " + layout.refusal();
                 leaveOut(new Unsaved(target, at, reason, null));
             }
         }
+    }
+
+    /** Libraries cache this view beside its map. Restoring the map replaces its entries, which is no damage. */
+    private static boolean isEntrySet(Object object) {
+        return TypeRules.isJdk(object.getClass()) && object.getClass().getName().contains("EntrySet");
     }
 
     private void leaveOut(Unsaved part) {

@@ -30,6 +30,7 @@ final class CaptureLayouts {
      */
     CaptureLayouts(MethodHandles.Lookup woven) {
         this.woven = woven;
+        Libraries.addApplication(woven.lookupClass());
     }
 
     private static ClassValue<CaptureLayout> remember(Function<Class<?>, CaptureLayout> how) {
@@ -98,12 +99,18 @@ final class CaptureLayouts {
                     .filter(field -> isState(field) && !logged.logs(field, unseen))
                     .toList();
             extended |= !logged.woven();
-            if (!fields.isEmpty()) {
-                try {
-                    parts.add(FieldsCodec.of(lookupIn(each), fields));
-                } catch (IllegalAccessException closed) {
-                    return CaptureLayout.refused(closedTo(each));
+            List<Field> transients = Arrays.stream(each.getDeclaredFields())
+                    .filter(field -> Libraries.isTransientState(field, type))
+                    .toList();
+            try {
+                if (!fields.isEmpty()) {
+                    parts.add(FieldsCodec.of(lookupIn(each), fields, false));
                 }
+                if (!transients.isEmpty()) {
+                    parts.add(FieldsCodec.of(lookupIn(each), transients, true));
+                }
+            } catch (IllegalAccessException closed) {
+                return CaptureLayout.refused(closedTo(each));
             }
         }
         if (each != null) {

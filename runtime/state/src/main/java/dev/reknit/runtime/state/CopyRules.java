@@ -89,7 +89,8 @@ public final class CopyRules {
                     return CapturableTypes.holdsNothing(each.getName());
                 }
                 for (Field field : each.getDeclaredFields()) {
-                    if (CaptureLayouts.isState(field) && !isValue(field, above)) {
+                    if ((CaptureLayouts.isState(field) || Libraries.isTransientState(field, type))
+                            && !isValue(field, above)) {
                         return false;
                     }
                 }

@@ -50,9 +50,12 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
         }
     }
 
-    private FieldsCodec(Slot[] slots) {
+    private final boolean isTransient;
+
+    private FieldsCodec(Slot[] slots, boolean isTransient) {
+        this.isTransient = isTransient;
         this.slots = slots;
-        this.anyTold = Arrays.stream(slots).anyMatch(Slot::isTold);
+        this.anyTold = !isTransient && Arrays.stream(slots).anyMatch(Slot::isTold);
     }
 
     /**
@@ -60,12 +63,18 @@ final class FieldsCodec extends Codec<Object, @Nullable Object[]> {
      *
      * @param inside a lookup with private access to the class
      */
-    static FieldsCodec of(MethodHandles.Lookup inside, List<Field> fields) throws IllegalAccessException {
+    static FieldsCodec of(MethodHandles.Lookup inside, List<Field> fields, boolean isTransient)
+            throws IllegalAccessException {
         Slot[] slots = new Slot[fields.size()];
         for (int i = 0; i < slots.length; i++) {
             slots[i] = Slot.of(inside, fields.get(i));
         }
-        return new FieldsCodec(slots);
+        return new FieldsCodec(slots, isTransient);
+    }
+
+    /** Returns whether these are the transient fields of a library class, which may also lead to caches and resources. */
+    boolean isTransient() {
+        return isTransient;
     }
 
     @Override

@@ -117,7 +117,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         for (; !TypeRules.isJdk(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
-                if (CaptureLayouts.isState(field)
+                if ((CaptureLayouts.isState(field) || Libraries.isTransientState(field, type))
                         && (!onlyArrays || field.getType().isArray())
                         && !(fixed && isValue(field.getType()))
                         && field.trySetAccessible()) {
@@ -128,6 +128,9 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         List<Codec<?, ?>> codecs = new ArrayList<>(ofJdk(each).codecs());
         if (!fields.isEmpty()) {
             codecs.add(new ReflectedFields(fields));
+            if (!fixed && Libraries.hasLibraryState(type)) {
+                codecs.add(InternalsCodec.INSTANCE);
+            }
         }
         Role mutable = Marked.class.isAssignableFrom(type) ? Role.WOVEN : Role.UNWOVEN;
         return codecs.isEmpty() ? IGNORED : new PartLayout(fixed ? Role.HOLDER : mutable, List.copyOf(codecs));

@@ -140,7 +140,7 @@ final class PartWalk implements Codec.References {
         if (depth != Depth.OBJECT
                 && (object instanceof Object[] || !object.getClass().isArray())) {
             for (Codec<?, ?> each : layout.codecs()) {
-                Saved<?, ?> contents = Touch.read(each, object, inPart);
+                Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Touch.read(each, object, inPart);
                 if (contents != null) {
                     contents.references(this);
                 }

@@ -2,6 +2,8 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.GeneratedClasses;
 import java.io.Serializable;
+import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -61,6 +63,10 @@ public final class TouchLog {
         if (log != null && target != null && !(target instanceof TrackedCollection)) {
             log.touches().forgetSearches();
             log.touches().touch(target, PartWalk.Depth.OBJECT);
+            if ((target instanceof Collection || target instanceof Map)
+                    && Libraries.hasLibraryState(target.getClass())) {
+                log.touches().touchKept(target); // It may be a view of a part.
+            }
         }
     }
 

@@ -109,12 +109,14 @@ final class Touches {
             return;
         }
         LogScope scope = log.scope(log.depth() - 1);
-        if (depth == Depth.OBJECT && (isCopied(scope, object) || scope.hasTouched(object))) {
+        // A library object is copied with its internals, once in a scope.
+        boolean isWhole = depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
+        if ((depth == Depth.OBJECT || isWhole) && (isCopied(scope, object) || scope.hasTouched(object))) {
             skip(object);
         } else if (findOwners() && mayLeadToPart(object, role, depth)) {
             UndoLog paused = UndoLog.pause();
             try {
-                walk(scope, object, depth);
+                walk(scope, object, isWhole ? Depth.UNTRACKED : depth);
             } finally {
                 UndoLog.resume(paused);
             }

@@ -282,7 +282,7 @@ public record DurableClass(
         AtomicReference<@Nullable StateTypes> cached = TYPES.get(type);
         StateTypes types = cached.get();
         if (types == null) {
-            types = StateTypes.of(type.getClassLoader(), classes);
+            types = StateTypes.ofDurable(type, classes);
             cached.set(types);
         }
         return types;

@@ -94,7 +94,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         this.store = store;
         this.environment = environment;
         this.journal = new Journal(null, new LogIndex(), identity.name(), identity.key(), type.methods());
-        this.types = StateTypes.of(type.type().getClassLoader(), type.classes(), new Owners());
+        this.types = StateTypes.ofDurable(type.type(), type.classes()).with(new Owners());
         this.calls = new OrderedCalls(journal, types, (call, method, memory) -> {
             checkInUse(method);
             beginUse(method);

@@ -1,0 +1,98 @@
+package dev.reknit.runtime.encoding;
+
+import java.lang.reflect.Field;
+import java.util.BitSet;
+import java.util.Set;
+
+/**
+ * Assigns the final fields of constructed objects that must get their saved value back:
+ *
+ * <ul>
+ *   <li>those that the weaver has seen initialized from a clock or a random source, such as ids and timestamps;
+ *   <li>those with a mutable library object that cannot be filled in place.
+ * </ul>
+ *
+ * <p>For one thread.
+ */
+final class AssignedFinals {
+    /** The constant with the names of a class's generated fields, separated by commas. */
+    private static final String GENERATED = "reknit$generated";
+
+    private static final ClassValue<Set<String>> NAMES = new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            try {
+                Field constant = type.getDeclaredField(GENERATED);
+                constant.setAccessible(true);
+                return Set.of(String.valueOf(constant.get(null)).split(","));
+            } catch (ReflectiveOperationException none) {
+                return Set.of();
+            }
+        }
+    };
+
+    private final GraphDecoding graph;
+    private final BitSet replaced = new BitSet(0);
+
+    /** The mutable objects in generated fields, whose own final fields may hold the generated value. */
+    private final BitSet generated = new BitSet(0);
+
+    AssignedFinals(GraphDecoding graph) {
+        this.graph = graph;
+    }
+
+    boolean isReplaced(int slot) {
+        return replaced.get(slot);
+    }
+
+    /** Handles one woven object. The input stands at its first field, and stays there. */
+    void assign(Object there, Serializer serializer, int slot, ByteInput saved) {
+        StoredClass type = graph.stored().typeOf(slot);
+        StateReader in = new StateReader(graph);
+        in.enter(saved.bytes, saved.at, saved.end, -1);
+        int[] places = new int[type.fields().size()];
+        for (int i = 0; i < places.length; i++) {
+            places[i] = in.at;
+            graph.stored().scan().skip(type.fields().get(i).letter(), in, null);
+        }
+        FieldMapping route = type.route();
+        for (int place = 0; place < (route == null ? type.finals : route.finals()); place++) {
+            int source = route == null ? place : route.sources()[place];
+            if (source >= 0) {
+                in.at = places[source];
+                assign(
+                        serializer.field(place),
+                        there,
+                        generated.get(slot),
+                        type.fields().get(source),
+                        in);
+            }
+        }
+    }
+
+    private void assign(Field field, Object there, boolean inGenerated, Shape.Field stored, StateReader in) {
+        boolean isGenerated =
+                inGenerated || NAMES.get(field.getDeclaringClass()).contains(field.getName());
+        if (stored.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
+            in.at++;
+            assignObject(field, there, isGenerated, in.number());
+        } else if (isGenerated && Serializers.isInline(Instances.get(field, there))) {
+            Object value = in.boxed(stored.letter());
+            Instances.set(
+                    field,
+                    there,
+                    Conversion.to(Conversion.letter(field.getType().descriptorString()), value, stored));
+        }
+    }
+
+    private void assignObject(Field field, Object there, boolean isGenerated, long number) {
+        int slot = graph.stored().slot(number);
+        Descriptor saved = graph.stored().typeOf(slot).descriptor;
+        if (Form.of(saved) == Form.RESOLVED || (isGenerated && FixedParts.isFixed(saved))) {
+            replaced.set(slot);
+            graph.afterFinals(() -> Instances.set(field, there, graph.object(number)));
+        } else if (isGenerated) {
+            generated.set(slot);
+        }
+    }
+}

@@ -1,0 +1,247 @@
+package dev.reknit.runtime.encoding;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.reknit.runtime.OpenPackages;
+import dev.reknit.runtime.state.UndoLog;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves the comparators and clocks that a constructor sets and that have no data of their own, such as lambdas, by the
+ * name of their field. Recovery takes them from the constructed durable object, or runs the field's initializer, which
+ * the weaver has copied into a static method. Thread-safe.
+ *
+ * @hidden Linkage for woven code; not part of the API.
+ */
+public final class ConstructorValues {
+    /** Followed by the name of a field: the static method that evaluates its initializer. */
+    private static final String INITIAL = "reknit$initial$";
+
+    static final String NAME = "dev.reknit.ConstructorValue";
+
+    private static final Shape SHAPE =
+            Shape.parse(NAME + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I");
+
+    static final Serializer SERIALIZER = new Named();
+
+    private static final ClassValue<Map<String, Method>> INITIALIZERS = new ClassValue<>() {
+        @Override
+        protected Map<String, Method> computeValue(Class<?> type) {
+            Map<String, Method> methods = new HashMap<>();
+            OpenPackages.share(type);
+            for (Method each : type.getDeclaredMethods()) {
+                if (each.getName().startsWith(INITIAL) && each.trySetAccessible()) {
+                    methods.put(each.getName().substring(INITIAL.length()), each);
+                }
+            }
+            return methods;
+        }
+    };
+
+    /** Spares programs without such values the cache. */
+    private static volatile boolean any;
+
+    /** The origin of a value: the index counts the values that the field leads to. */
+    record Name(String owner, String field, int index) {}
+
+    private record Origin(Name name, boolean hasInitializer) {}
+
+    private static final class Origins {
+        static final Map<Object, List<Origin>> BY_VALUE = Caffeine.newBuilder()
+                .weakKeys()
+                .executor(Runnable::run)
+                .<Object, List<Origin>>build()
+                .asMap();
+    }
+
+    private ConstructorValues() {}
+
+    /** Returns a lock object that can be saved. */
+    public static Object monitor() {
+        return new Monitor();
+    }
+
+    /** Names the comparators and clocks in a value that a constructor is about to assign to a saved field. */
+    public static void assigned(@Nullable Object value, Class<?> owner, String field) {
+        List<Object> found = within(value);
+        for (int i = 0; i < found.size(); i++) {
+            any = true;
+            Origin origin = new Origin(
+                    new Name(owner.getName(), field, i), INITIALIZERS.get(owner).containsKey(field));
+            Origins.BY_VALUE.merge(
+                    found.get(i),
+                    List.of(origin),
+                    (known, added) -> known.contains(origin)
+                            ? known
+                            : Stream.concat(known.stream(), added.stream()).toList());
+        }
+    }
+
+    /** Finds them through fields and wrappers, but not among the elements of the JDK's collections. */
+    private static List<Object> within(@Nullable Object value) {
+        List<Object> found = new ArrayList<>(1);
+        StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
+        to.unsaveable(each -> {
+            if (isNameable(each) && found.stream().noneMatch(known -> known == each)) {
+                found.add(each);
+            }
+        });
+        UndoLog paused = UndoLog.pause();
+        try {
+            to.putReference(value);
+            while (!to.queue().isEmpty()) {
+                Object next = to.queue().take();
+                Serializer serializer = Serializers.of(next);
+                if (serializer instanceof ElementsSerializer || serializer instanceof EntriesSerializer) {
+                    serializer.writeFields(next, 0, to);
+                } else if (!next.getClass().isArray()
+                        && !(serializer instanceof SaveableSerializer woven && woven.owns())) {
+                    serializer.write(next, to);
+                }
+            }
+        } catch (RuntimeException unsaveable) {
+            // The first save reports it, with its path.
+        } finally {
+            UndoLog.resume(paused);
+        }
+        return found;
+    }
+
+    private static boolean isNameable(Object value) {
+        return value instanceof InstantSource
+                || (value instanceof Comparator
+                        && Stream.of(value.getClass().getDeclaredFields())
+                                .allMatch(each -> (each.getModifiers() & (Modifier.FINAL | Modifier.STATIC)) != 0
+                                        || each.isSynthetic()));
+    }
+
+    static boolean isNamed(Object value) {
+        return any && Origins.BY_VALUE.containsKey(value);
+    }
+
+    /** Writes an otherwise unsaveable value by its name; returns false if it has none that recovery can resolve. */
+    static boolean put(Object value, StateWriter to) {
+        if (to.takesUnsaveable(value)) {
+            return true;
+        }
+        if (name(value, to) == null) {
+            return false;
+        }
+        SERIALIZER.put(value, to);
+        return true;
+    }
+
+    private static @Nullable Name name(Object value, StateWriter to) {
+        StateTypes types = to.types();
+        for (Origin each : origins(value)) {
+            String owner = each.name.owner;
+            if (types == null
+                    || (each.hasInitializer ? types.named(owner) != null : !to.isForCall() && types.isRoot(owner))) {
+                return each.name;
+            }
+        }
+        return null;
+    }
+
+    private static List<Origin> origins(Object value) {
+        return any ? Origins.BY_VALUE.getOrDefault(value, List.of()) : List.of();
+    }
+
+    /** Returns the named values in the fields of a durable object, before recovery overwrites these. */
+    static Map<Name, Object> of(Object root) {
+        Map<Name, Object> values = new HashMap<>();
+        for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
+            for (Field field : Saveable.class.isAssignableFrom(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
+                if (Settling.isSaved(field)) {
+                    within(Instances.get(field, root))
+                            .forEach(value -> origins(value).forEach(each -> add(each.name, value, field, values)));
+                }
+            }
+        }
+        return values;
+    }
+
+    private static void add(Name name, Object value, Field field, Map<Name, Object> values) {
+        if (name.field.equals(field.getName())
+                && name.owner.equals(field.getDeclaringClass().getName())) {
+            values.putIfAbsent(name, value);
+            EnumSerializer.formerNames(field)
+                    .forEach(former -> values.putIfAbsent(new Name(name.owner, former, name.index), value));
+        }
+    }
+
+    /** Gives a final field that the stored object lacks the value of its initializer, if that needs no argument. */
+    static void initialize(Field field, Object holder) {
+        if (INITIALIZERS.get(field.getDeclaringClass()).containsKey(field.getName())) {
+            Instances.set(field, holder, evaluate(field.getDeclaringClass(), field.getName()));
+        }
+    }
+
+    private static @Nullable Object evaluate(Class<?> owner, String field) {
+        try {
+            Object value =
+                    Objects.requireNonNull(INITIALIZERS.get(owner).get(field)).invoke(null);
+            assigned(value, owner, field);
+            return value;
+        } catch (ReflectiveOperationException failure) {
+            Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+            throw new StateReadException(
+                    "The initializer of " + owner.getName() + '.' + field + " throws " + cause, cause);
+        }
+    }
+
+    private static Object resolve(Name name, StateReader from) {
+        Class<?> owner = from.types().named(name.owner);
+        Object constructed = from.constructed(owner == null ? name : new Name(owner.getName(), name.field, name.index));
+        if (constructed != null) {
+            return constructed;
+        }
+        for (Field each : owner == null ? List.<Field>of() : Instances.fieldsOf(owner)) {
+            boolean matches = each.getName().equals(name.field)
+                    || EnumSerializer.formerNames(each).contains(name.field);
+            if (matches && INITIALIZERS.get(each.getDeclaringClass()).containsKey(each.getName())) {
+                List<Object> found = within(evaluate(each.getDeclaringClass(), each.getName()));
+                if (name.index >= 0 && name.index < found.size()) {
+                    return found.get(name.index);
+                }
+            }
+        }
+        throw new StateReadException(
+                "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field
+                        + ", which the constructor no longer sets. Restore the field, or annotate its replacement with @FormerNames.");
+    }
+
+    private static final class Named extends Serializer {
+        Named() {
+            super(Name.class, List.of(SHAPE), Descriptor.of(Kind.VALUE, List.of(SHAPE)));
+        }
+
+        @Override
+        Serializer of(Object object) {
+            return this;
+        }
+
+        @Override
+        void write(Object object, StateWriter to) {
+            Name name = Objects.requireNonNull(name(object, to));
+            to.putText(name.owner);
+            to.putText(name.field);
+            to.putInt(name.index);
+        }
+
+        @Override
+        Object make(StateReader from) {
+            return resolve(new Name(from.takeText(), from.takeText(), from.takeInt()), from);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.reknit.runtime.state;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the unwoven objects behind the fields of a library object. The store has them as one record, so the library
+ * object has changed if any of them has, even while its own fields are the same.
+ */
+final class InternalsCodec extends Codec<Object, List<Saved<?, ?>>> {
+    static final InternalsCodec INSTANCE = new InternalsCodec();
+
+    private InternalsCodec() {}
+
+    @Override
+    List<Saved<?, ?>> read(Object object) {
+        Walk walk = new Walk();
+        walk.add(object);
+        List<Saved<?, ?>> internals = new ArrayList<>();
+        for (Object next = walk.ahead.poll(); next != null; next = walk.ahead.poll()) {
+            PartLayout layout = PartLayout.of(next);
+            for (Codec<?, ?> each : layout.codecs()) {
+                Saved<?, ?> contents = each == this ? null : Touch.read(each, next, false);
+                if (contents != null) {
+                    contents.references(walk);
+                    if (layout.role() != PartLayout.Role.CONTAINER) {
+                        internals.add(contents);
+                    }
+                }
+            }
+        }
+        return internals;
+    }
+
+    @Override
+    boolean holds(Object object, List<Saved<?, ?>> saved, boolean written) {
+        return !Touch.differs(saved);
+    }
+
+    @Override
+    void write(Object object, List<Saved<?, ?>> saved) {
+        saved.stream().filter(each -> !each.holds()).forEach(Saved::write);
+    }
+
+    private static final class Walk implements References {
+        private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        private final Deque<Object> ahead = new ArrayDeque<>();
+
+        void add(@Nullable Object object) {
+            if (object != null
+                    && !(object instanceof Marked)
+                    && !PartLayout.of(object).codecs().isEmpty()
+                    && seen.add(object)) {
+                ahead.add(object);
+            }
+        }
+
+        @Override
+        public void field(@Nullable Object target, String name) {
+            add(target);
+        }
+
+        @Override
+        public void element(@Nullable Object target, int index) {
+            add(target);
+        }
+
+        @Override
+        public void entry(@Nullable Object key, @Nullable Object value) {
+            add(key);
+            add(value);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.reknit.runtime.state;
+
+import dev.reknit.Ephemeral;
+import dev.reknit.runtime.GuardedMethod;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Distinguishes the classes of libraries from those of the application. In the application, {@code transient} excludes
+ * a field from the state. A library uses it for contents that its serialized form writes by other means.
+ *
+ * <p>A class belongs to a library if it is not woven, and lies outside the {@linkplain #packagesOf top-level packages}
+ * of every checkpointed class. Thread-safe.
+ */
+final class Libraries {
+    /** Second parts of package names that many owners share. */
+    private static final Set<String> SHARED = Set.of(
+            "ac",
+            "apache",
+            "bitbucket",
+            "co",
+            "com",
+            "eclipse",
+            "edu",
+            "github",
+            "gitlab",
+            "google",
+            "gov",
+            "net",
+            "org",
+            "reknit");
+
+    private static final Set<String> APPLICATIONS = ConcurrentHashMap.newKeySet();
+
+    private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return !type.isArray()
+                    && !type.isHidden()
+                    && !TypeRules.isJdk(type)
+                    && !type.getName().startsWith("dev.reknit.")
+                    && !isWoven(type);
+        }
+    };
+
+    private static final ClassValue<Boolean> WITH_STATE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            boolean found = isLibrary(type);
+            for (Class<?> each = type.getSuperclass(); each != null && !found; each = each.getSuperclass()) {
+                found = isLibrary(each) && hasInstanceFields(each);
+            }
+            return found;
+        }
+    };
+
+    private Libraries() {}
+
+    /** Counts the top-level packages of a checkpointed class as the application's. */
+    static void addApplication(Class<?> type) {
+        APPLICATIONS.add(packagesOf(type.getName(), '.'));
+    }
+
+    /**
+     * Returns the first two packages of a class name, such as {@code com.acme.}, or three where many owners share the
+     * first two, as in {@code io.github.acme.}. The result is empty for the unnamed package.
+     */
+    static String packagesOf(String name, char separator) {
+        int first = name.indexOf(separator);
+        int second = name.indexOf(separator, first + 1);
+        int third = second >= 0 && SHARED.contains(name.substring(first + 1, second))
+                ? name.indexOf(separator, second + 1)
+                : -1;
+        return name.substring(0, Math.max(first, Math.max(second, third)) + 1);
+    }
+
+    /** Returns whether a class belongs to a library. */
+    static boolean isLibrary(Class<?> type) {
+        if (!UNWOVEN.get(type)) {
+            return false;
+        }
+        String name = type.getName();
+        for (String each : APPLICATIONS) {
+            if (each.isEmpty() ? name.indexOf('.') < 0 : name.startsWith(each)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether a class belongs to a library, or inherits fields from one, as a generated message does. */
+    static boolean hasLibraryState(Class<?> type) {
+        return WITH_STATE.get(type);
+    }
+
+    /** Returns whether a field is state although it is transient, in an object of the given class. */
+    static boolean isTransientState(Field field, Class<?> type) {
+        return (field.getModifiers() & (Modifier.TRANSIENT | Modifier.STATIC)) == Modifier.TRANSIENT
+                && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)
+                && !field.isAnnotationPresent(Ephemeral.class)
+                && (isLibrary(type) || isLibrary(field.getDeclaringClass()));
+    }
+
+    private static boolean isWoven(Class<?> type) {
+        return declaredFields(type)
+                .anyMatch(each -> each.getName().equals(TrackedFields.COPIED)
+                        || each.getName().equals("reknit$state"));
+    }
+
+    private static boolean hasInstanceFields(Class<?> type) {
+        return declaredFields(type).anyMatch(each -> !Modifier.isStatic(each.getModifiers()));
+    }
+
+    private static Stream<Field> declaredFields(Class<?> type) {
+        try {
+            return Stream.of(type.getDeclaredFields());
+        } catch (LinkageError missing) {
+            return Stream.empty(); // A field has the type of an optional dependency.
+        }
+    }
+}
