@@ -100,6 +100,13 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     }
 
     @Override
+    public String location(String name) {
+        ClassLoader from = loader.get();
+        String origin = from == null ? null : origin(from, name);
+        return origin == null ? "" : origin;
+    }
+
+    @Override
     public int java() {
         return Runtime.version().feature();
     }

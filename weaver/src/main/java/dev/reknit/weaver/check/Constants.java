@@ -1,5 +1,6 @@
 package dev.reknit.weaver.check;
 
+import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
@@ -33,7 +34,7 @@ final class Constants {
 
     static void check(Subject durable, StateTypes types, Problems problems) {
         Set<String> names = new TreeSet<>(types.declared());
-        names.addAll(types.enums());
+        names.addAll(types.enums()); names.removeIf(CallGraph.ofLibraries(durable.type()));
         for (String each : names) {
             durable.index().find(each).ifPresent(type -> new Constants(durable, type).check(problems));
         }

@@ -1,6 +1,7 @@
 package dev.reknit.weaver.check;
 
 import java.util.List;
+import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 
@@ -26,12 +27,27 @@ public record Initializer(List<Instruction> code) {
         }
     }
 
+    /** Writes the expression alone, which must not use the object. */
+    public void writeValue(MethodVisitor into) {
+        for (Instruction each : code.subList(0, code.size() - 1)) {
+            write(each.opcode(), each.operand(), into);
+        }
+    }
+
     private static void write(int opcode, Object operand, MethodVisitor into) {
         switch (opcode) {
             case Opcodes.ALOAD -> into.visitVarInsn(opcode, 0);
             case Opcodes.LDC -> into.visitLdcInsn(operand);
             case Opcodes.BIPUSH, Opcodes.SIPUSH, Opcodes.NEWARRAY -> into.visitIntInsn(opcode, (Integer) operand);
             case Opcodes.NEW, Opcodes.ANEWARRAY, Opcodes.CHECKCAST -> into.visitTypeInsn(opcode, (String) operand);
+            case Opcodes.INVOKEDYNAMIC -> {
+                CallSite site = (CallSite) operand;
+                into.visitInvokeDynamicInsn(
+                        site.name(),
+                        site.descriptor(),
+                        site.bootstrap(),
+                        site.arguments().toArray());
+            }
             default -> {
                 if (!(operand instanceof Member member)) {
                     into.visitInsn(opcode);
@@ -46,4 +62,6 @@ public record Initializer(List<Instruction> code) {
     }
 
     record Member(String owner, String name, String descriptor, boolean ofInterface) {}
+
+    record CallSite(String name, String descriptor, Handle bootstrap, List<Object> arguments) {}
 }

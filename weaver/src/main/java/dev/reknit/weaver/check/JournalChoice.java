@@ -5,14 +5,17 @@ import dev.reknit.JournalMode;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -21,21 +24,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason why the class logs calls; null if it logs effects
  * @param inferred whether the reason is found in code or in other classes, and not stated by an annotation
+ * @param fallback whether it logs calls only because redo records cannot hold its state
  * @param hazards the problems that a class which logs effects would have if it logged calls
  */
-public record JournalChoice(@Nullable String reason, boolean inferred, List<Problem> hazards) {
+public record JournalChoice(@Nullable String reason, boolean inferred, boolean fallback, List<Problem> hazards) {
     private static final String CHECKPOINTED = Type.getDescriptor(Checkpointed.class);
     private static final JournalChoice EFFECTS = new JournalChoice(null, false);
 
     private JournalChoice(@Nullable String reason, boolean inferred) {
-        this(reason, inferred, List.of());
+        this(reason, inferred, false, List.of());
     }
 
     /** Returns the same choice with more hazards. */
     public JournalChoice with(List<Problem> more) {
         List<Problem> all = new ArrayList<>(hazards);
         all.addAll(more);
-        return new JournalChoice(reason, inferred, all);
+        return new JournalChoice(reason, inferred, fallback, all);
     }
 
     /** Whether journaled calls write redo records, unless configuration replicates the store. */
@@ -94,7 +98,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, List<Prob
         }
         String dependence = declared(durable) == JournalMode.AUTO ? dependence(durable, journaled, state) : null;
         if (dependence != null) {
-            return new JournalChoice(dependence, true);
+            return new JournalChoice(dependence, true, !type.isWoven(), List.of());
         }
         return type.isWoven() ? new JournalChoice("it was woven to log calls", false) : EFFECTS;
     }
@@ -135,7 +139,9 @@ public record JournalChoice(@Nullable String reason, boolean inferred, List<Prob
                 ? EFFECTS
                 : new JournalChoice(
                         "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason(),
-                        choice.inferred() || lacksBarriers(parent));
+                        choice.inferred() || lacksBarriers(parent),
+                        choice.fallback(),
+                        List.of());
     }
 
     /** Describes what only replay would restore; null if there is nothing. */
@@ -145,8 +151,14 @@ public record JournalChoice(@Nullable String reason, boolean inferred, List<Prob
             return "journaled methods fill transient fields (" + String.join(", ", filled)
                     + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost";
         }
+        Predicate<String> isLibrary = CallGraph.ofLibraries(durable.type());
         for (ClassModel each : state) {
-            Set<String> fields = UnsaveableState.fieldsOf(each, durable.index());
+            boolean isConstructed = durable.types().is(durable.type().name(), each.name());
+            boolean byForm = !isConstructed
+                    && durable.index().withSuperclasses(each).stream()
+                            .anyMatch(level ->
+                                    isLibrary.test(level.name()) && SerialForms.isDefined(level, durable.index()));
+            Set<String> fields = byForm ? Set.of() : UnsaveableState.fieldsOf(each, isConstructed, durable.index());
             // A codec may save the field, or the class around it.
             if (!fields.isEmpty()
                     && durable.index().services(StateCodec.class.getName()).isEmpty()) {

@@ -67,11 +67,7 @@ public final class ReplayCheck {
         }
         Set<String> fields = new TreeSet<>();
         Surroundings.forEachField(subject, field -> {
-            if (!field.isStatic()
-                    && (field.access() & Opcodes.ACC_SYNTHETIC) == 0
-                    && !State.has(field)
-                    && !isHarmless(field)
-                    && !isDurable(subject, field)) {
+            if (isUnsaved(subject, field)) {
                 fields.add(field.name());
             }
         });
@@ -84,6 +80,14 @@ public final class ReplayCheck {
                             + " @AfterRecovery; let the caller do that, or use @Atomic in place of @Journaled,"
                             + " which saves values and is never replayed");
         }
+    }
+
+    static boolean isUnsaved(Subject subject, FieldModel field) {
+        return !field.isStatic()
+                && (field.access() & Opcodes.ACC_SYNTHETIC) == 0
+                && !State.has(field)
+                && !isHarmless(field)
+                && !isDurable(subject, field);
     }
 
     /** {@link Surroundings} tells of those. */

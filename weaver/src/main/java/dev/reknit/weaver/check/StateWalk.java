@@ -6,10 +6,12 @@ import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.CapturableTypes.Verdict;
 import dev.reknit.weaver.model.AnnotationModel;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
+import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,11 +39,15 @@ final class StateWalk {
     private final boolean recorded;
     private final Queue<Step> ahead = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
+    private final Set<TypeUse> seenHidden = new HashSet<>();
     private final Set<String> told = new HashSet<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
     private final Set<String> enums = new LinkedHashSet<>();
+
+    /** The packages of the walked object; null if only arguments are walked. */
+    private @Nullable Application application;
 
     /**
      * Something that cannot be captured, or saved, as a sentence.
@@ -66,18 +72,23 @@ final class StateWalk {
      * @param declared the type as declared
      * @param mending what to do if it cannot be captured
      * @param above whether it is a supertype
+     * @param hidden whether the state may not contain it, so that it is no obstacle: a library keeps it to itself
      */
-    private record Step(String path, TypeUse type, String declared, String mending, boolean above) {
+    private record Step(String path, TypeUse type, String declared, String mending, boolean above, boolean hidden) {
         Step(String path, TypeUse type, String declared, String mending) {
-            this(path, type, declared, mending, false);
+            this(path, type, declared, mending, false, false);
         }
 
         Step inside(String path, TypeUse type) {
-            return new Step(path, type, type.display(), mending);
+            return new Step(path, type, type.display(), mending, false, hidden);
         }
 
         Step as(TypeUse supertype) {
-            return new Step(path, supertype, declared, mending, true);
+            return new Step(path, supertype, declared, mending, true, hidden);
+        }
+
+        Step hiddenIf(boolean more) {
+            return new Step(path, type, declared, mending, above, hidden || more);
         }
     }
 
@@ -107,6 +118,7 @@ final class StateWalk {
 
     /** Adds an object of a class to what is captured. */
     void object(ClassModel type) {
+        application = Application.of(type.name());
         String name = simpleName(type);
         TypeUse.Named use = new TypeUse.Named(type.name(), List.of());
         String mending = "; move the state into a class of its own";
@@ -206,6 +218,9 @@ final class StateWalk {
     }
 
     private @Nullable String notSaved(String name) {
+        if (name.startsWith("com/google/common/cache/") || name.startsWith("com/github/benmanes/caffeine/cache/")) {
+            return name.endsWith("Cache") ? "which is a cache" : null;
+        }
         String own = NoData.why(name);
         if (own != null || !isPlatform(name)) {
             return own;
@@ -242,6 +257,11 @@ final class StateWalk {
             return;
         }
         ClassModel type = types.index().find(use.name()).orElse(null);
+        if (type != null && !step.above() && isForeign(use.name())) {
+            // The fields of a library's container need not show its elements.
+            boolean isContainer = types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map");
+            elements(step.hiddenIf(!isContainer), use);
+        }
         if (type != null && (type.access() & (Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM)) == 0) {
             supertypesAndFields(step, use, type);
         } else if (type != null && type.isInterface() && !step.above()) {
@@ -251,9 +271,22 @@ final class StateWalk {
         }
     }
 
+    private boolean isForeign(String name) {
+        return !name.startsWith("dev/reknit/") && (application == null || !application.has(name));
+    }
+
+    /** Whether the runtime saves a class through the serialized form of a library, whatever its fields are. */
+    private boolean isSavedByForm(ClassModel type) {
+        return saved
+                && types.index().withSuperclasses(type).stream()
+                        .anyMatch(each -> isForeign(each.name())
+                                && !each.isWoven()
+                                && SerialForms.isDefined(each, types.index()));
+    }
+
     /** Tells of it, unless the same field was told of on a shorter path. */
     private void refuse(Step step, String reason) {
-        if (told.add(step.declared() + step.mending())) {
+        if (!step.hidden() && told.add(step.declared() + step.mending())) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared() + ", " + reason + ", so it cannot be "
                             + (saved ? "saved" : "captured") + step.mending(),
@@ -262,7 +295,7 @@ final class StateWalk {
     }
 
     private void warn(Step step) {
-        if (told.add(step.declared() + step.mending())) {
+        if (!step.hidden() && told.add(step.declared() + step.mending())) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared()
                             + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
@@ -280,7 +313,9 @@ final class StateWalk {
     }
 
     private void supertypesAndFields(Step step, TypeUse.Named use, ClassModel type) {
-        if (seen.size() >= MOST_USES || !seen.add(use)) {
+        if (seen.size() + seenHidden.size() >= MOST_USES
+                || seen.contains(use)
+                || !(step.hidden() ? seenHidden : seen).add(use)) {
             return;
         }
         Signatures.Declaration declaration = Signatures.of(type);
@@ -290,7 +325,8 @@ final class StateWalk {
             if (verdict.kind() == Kind.SHARED) {
                 return;
             }
-            ahead.add(step.as(above.bind(variables)));
+            ahead.add(step.as(above.bind(variables))
+                    .hiddenIf(!isPlatform(above.name()) && isSavedByForm(type) && !extendsMore(above.name())));
         }
         if (saved && extendsMore(type)) {
             refuse(
@@ -298,14 +334,29 @@ final class StateWalk {
                     "which extends " + Display.dotted(String.valueOf(type.superName())) + " and inherits its state");
         }
         (step.above() ? inherited : declared).add(use.name());
+        boolean byForm = isSavedByForm(type);
+        boolean isLibrary = application != null && isForeign(type.name()) && !step.above();
         for (FieldModel field : type.fields()) {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);
                 String mending = "; make " + simpleName(type) + "." + field.name() + " @Ephemeral or transient";
-                ahead.add(new Step(
-                        step.path() + "." + field.name(), of, of.display(), recorded ? step.mending() : mending));
+                if (field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;")) {
+                    continue; // A lambda that the constructor sets is saved by the name of the field.
+                }
+                Step next = new Step(
+                        step.path() + "." + field.name(),
+                        of,
+                        of.display(),
+                        recorded || isLibrary ? step.mending() : mending);
+                ahead.add(next.hiddenIf(step.hidden() || byForm));
             }
         }
+    }
+
+    private boolean extendsMore(String name) {
+        return types.index().find(name).stream()
+                .flatMap(each -> types.index().withSuperclasses(each).stream())
+                .anyMatch(each -> extendsMore(each));
     }
 
     /** Whether a class extends one of the platform that has a state of its own. */

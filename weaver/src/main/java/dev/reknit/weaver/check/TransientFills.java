@@ -23,8 +23,8 @@ import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the transient fields of a durable object that only replay would restore: journaled methods assign them or add
- * to them, and nothing rebuilds them. A field that one method both tests and fills is a cache, which rebuilds itself.
+ * Finds the transient fields of a durable object that only replay would restore: journaled methods add to their
+ * collections, and nothing rebuilds them. A field that one method both tests and fills is a cache, which rebuilds itself.
  */
 final class TransientFills {
     private static final Set<String> ADDING = Set.of(
@@ -88,6 +88,7 @@ final class TransientFills {
         private final boolean journaled;
         private final Deque<Use> loaded = new ArrayDeque<>();
         private final Set<String> written = new HashSet<>();
+        private final Set<String> added = new HashSet<>();
         private final Set<String> tested = new HashSet<>();
 
         /** The field whose value, or emptiness, is on top of the stack. */
@@ -122,6 +123,7 @@ final class TransientFills {
                 if (each.descriptor().equals("L" + owner + ";")) {
                     if (ADDING.contains(name)) {
                         written.add(each.name());
+                        added.add(each.name());
                     }
                     produced(name.equals("isEmpty") ? each.name() : null);
                     loaded.remove(each);
@@ -158,8 +160,9 @@ final class TransientFills {
         @Override
         public void visitEnd() {
             written.retainAll(candidates);
+            added.retainAll(candidates);
             if (journaled) {
-                filled.addAll(written);
+                filled.addAll(added);
             }
             tested.retainAll(written);
             caches.addAll(tested);

@@ -47,7 +47,11 @@ public final class TransientInitializers {
     private final List<Map<String, Initializer>> constructors = new ArrayList<>();
     private final Set<String> excluded = new HashSet<>();
 
-    private TransientInitializers(ClassModel type, ClassIndex index) {
+    /** Whether it looks for the initializers of saved fields, which may run any code but not use the object. */
+    private final boolean ofSaved;
+
+    private TransientInitializers(ClassModel type, ClassIndex index, boolean ofSaved) {
+        this.ofSaved = ofSaved;
         this.type = type;
         this.index = index;
     }
@@ -56,20 +60,32 @@ public final class TransientInitializers {
     public static Map<String, Initializer> of(ClassModel type, ClassIndex index) {
         for (FieldModel each : type.fields()) {
             if (TransientFields.isTransient(each)) {
-                return new TransientInitializers(type, index).find();
+                return new TransientInitializers(type, index, false).find();
             }
         }
         return Map.of();
     }
 
+    /** Returns the initializers of saved fields that need neither the object nor an argument, by field. */
+    public static Map<String, Initializer> ofSaved(ClassModel type, ClassIndex index) {
+        return new TransientInitializers(type, index, true).find();
+    }
+
+    private boolean isAllowed(String owner) {
+        return ofSaved || PURE.matcher(owner).matches();
+    }
+
     private Map<String, Initializer> find() {
-        CodeUses.read(index, type.name(), each -> each.startsWith("<init>") ? new Constructor() : new Method());
+        CodeUses.read(
+                index,
+                type.name(),
+                each -> each.startsWith("<init>") ? new Constructor() : ofSaved ? null : new Method());
         Map<String, Initializer> found = new LinkedHashMap<>();
         if (!constructors.isEmpty()) {
             constructors.get(0).forEach((field, initializer) -> {
                 if (!excluded.contains(field)
                         && type.field(field)
-                                .filter(TransientFields::isTransient)
+                                .filter(each -> ofSaved ? State.has(each) : TransientFields.isTransient(each))
                                 .isPresent()
                         && found.keySet().containsAll(fieldsRead(initializer))
                         && constructors.stream().allMatch(each -> initializer.equals(each.get(field)))) {
@@ -182,9 +198,9 @@ public final class TransientInitializers {
             Member field = new Member(owner, name, descriptor, false);
             int size = Type.getType(descriptor).getSize();
             boolean own = owner.equals(type.name());
-            if (opcode == Opcodes.GETSTATIC && (PURE.matcher(owner).matches() || isEnumConstant(field))) {
+            if (opcode == Opcodes.GETSTATIC && (isAllowed(owner) || isEnumConstant(field))) {
                 add(opcode, field, 0, size);
-            } else if (own && opcode == Opcodes.GETFIELD && hasThis) {
+            } else if (own && opcode == Opcodes.GETFIELD && hasThis && !ofSaved) {
                 hasThis = false;
                 add(opcode, field, 1, size);
             } else if (own && opcode == Opcodes.PUTFIELD && depth == size && isFirstAndCertain(name)) {
@@ -192,7 +208,7 @@ public final class TransientInitializers {
                 assigned.put(name, new Initializer(List.copyOf(code)));
                 reset();
             } else {
-                if (own) {
+                if (own && (!ofSaved || opcode == Opcodes.PUTFIELD)) {
                     excluded.add(name);
                 }
                 reject();
@@ -221,7 +237,7 @@ public final class TransientInitializers {
             } else if (name.equals("<init>")) {
                 delegates = owner.equals(type.name());
             }
-            if (PURE.matcher(owner).matches()) {
+            if (isAllowed(owner)) {
                 int sizes = Type.getArgumentsAndReturnSizes(descriptor);
                 int taken = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
                 add(opcode, new Member(owner, name, descriptor, isInterface), taken, sizes & 3);
@@ -235,7 +251,8 @@ public final class TransientInitializers {
             mayHaveReturned |= opcode == Opcodes.RETURN;
             if (opcode == Opcodes.DUP) {
                 add(opcode, 0, 1, 2);
-            } else if (opcode <= Opcodes.SASTORE) { // constants and array elements
+            } else if (opcode <= Opcodes.SASTORE || (ofSaved && opcode >= Opcodes.IADD && opcode <= Opcodes.I2S)) {
+                // Constants, array elements and arithmetic.
                 add(opcode, 0, StackEffects.taken(opcode), StackEffects.left(opcode));
             } else {
                 reject();
@@ -269,7 +286,16 @@ public final class TransientInitializers {
 
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            reject();
+            if (ofSaved) {
+                int sizes = Type.getArgumentsAndReturnSizes(descriptor);
+                add(
+                        Opcodes.INVOKEDYNAMIC,
+                        new Initializer.CallSite(name, descriptor, bootstrap, List.of(arguments)),
+                        (sizes >> 2) - 1,
+                        sizes & 3);
+            } else {
+                reject();
+            }
         }
 
         @Override

@@ -6,6 +6,7 @@ import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Handle;
 import net.bytebuddy.jar.asm.MethodVisitor;
@@ -18,28 +19,36 @@ import net.bytebuddy.utility.OpenedClassReader;
  */
 final class UnsaveableState extends MethodVisitor {
     private static final Pattern TYPES = Pattern.compile(
-            "Ljava/(net/(URL|Inet\\w*Address)|nio/(file/Path|charset/Charset|\\w+Buffer)|lang/Class|sql/\\w+|time/Clock"
+            "Ljava/(net/(URL|Inet\\w*Address)|nio/\\w+Buffer|lang/Class|sql/(?!(Date|Time|Timestamp|JDBCType)[;<])\\w+"
                     + "|security/SecureRandom|util/(\\w*Calendar|TimeZone|Properties|WeakHashMap"
                     + "|concurrent/(\\w*Blocking\\w+|atomic/(Atomic\\w+Array|Atomic\\w+Reference|DoubleAdder))))[;<]");
 
-    /** {@code Object} itself, and the collections that keep their comparator. */
+    /** The collections that keep their comparator. */
     private static final Pattern KEEPING =
-            Pattern.compile("java/lang/Object|java/util/(Tree...|PriorityQueue|concurrent/ConcurrentSkipList...)");
+            Pattern.compile("java/util/(Tree...|PriorityQueue|concurrent/ConcurrentSkipList...)");
 
     private final ClassModel type;
     private final Set<String> found;
 
-    /** Whether the expression so far yields a lambda or a plain {@code Object}, or something that holds one. */
+    /** Whether the expression so far yields a lambda, or something that holds one. */
     private boolean unsaveable;
 
-    private UnsaveableState(ClassModel type, Set<String> found) {
+    private boolean isComparator;
+
+    /** Whether recovery can obtain the comparator of a field again. */
+    private final Predicate<String> isRecreated;
+
+    private UnsaveableState(ClassModel type, Set<String> found, Predicate<String> isRecreated) {
         super(OpenedClassReader.ASM_API);
+        this.isRecreated = isRecreated;
         this.type = type;
         this.found = found;
     }
 
     /** Returns the fields of a class that have such a type, or get such a value from a constructor. */
-    static Set<String> fieldsOf(ClassModel type, ClassIndex index) {
+    static Set<String> fieldsOf(ClassModel type, boolean isConstructed, ClassIndex index) {
+        Predicate<String> isRecreated = field ->
+                isConstructed || TransientInitializers.ofSaved(type, index).containsKey(field);
         Set<String> found = new TreeSet<>();
         for (FieldModel each : type.fields()) {
             if (State.has(each)
@@ -47,30 +56,33 @@ final class UnsaveableState extends MethodVisitor {
                 found.add(each.name());
             }
         }
-        CodeUses.read(index, type.name(), each -> each.startsWith("<init>") ? new UnsaveableState(type, found) : null);
+        CodeUses.read(
+                index,
+                type.name(),
+                each -> each.startsWith("<init>") ? new UnsaveableState(type, found, isRecreated) : null);
         return found;
     }
 
     /** Returns whether a class of the JDK is known to need a codec. */
     static boolean isUnsupported(String name) {
-        return TYPES.matcher("L" + name + ";").matches() && !name.equals("java/sql/JDBCType");
+        return TYPES.matcher("L" + name + ";").matches();
     }
 
     @Override
     public void visitTypeInsn(int opcode, String name) {
-        if (opcode == Opcodes.NEW) {
-            unsaveable = name.equals("java/lang/Object");
-        }
+        unsaveable &= opcode != Opcodes.NEW;
     }
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         unsaveable = bootstrap.getOwner().equals("java/lang/invoke/LambdaMetafactory");
+        isComparator = descriptor.endsWith(")Ljava/util/Comparator;");
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         unsaveable &= name.equals("<init>") ? KEEPING.matcher(owner).matches() : owner.equals("java/util/Comparator");
+        isComparator |= owner.equals("java/util/Comparator");
     }
 
     @Override
@@ -82,7 +94,8 @@ final class UnsaveableState extends MethodVisitor {
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         if (unsaveable
                 && opcode == Opcodes.PUTFIELD
-                && type.field(name).filter(State::has).isPresent()) {
+                && type.field(name).filter(State::has).isPresent()
+                && !(isComparator && isRecreated.test(name))) {
             found.add(name);
         }
     }

@@ -15,6 +15,8 @@ public final class LibraryInputs {
             "java/lang/System.nanoTime()J",
             "java/time/Clock.millis()J",
             "java/time/Clock.instant()Ljava/time/Instant;",
+            "java/time/InstantSource.millis()J",
+            "java/time/InstantSource.instant()Ljava/time/Instant;",
             "java/util/Date.<init>()V");
 
     private static final Set<String> DICE = Set.of(

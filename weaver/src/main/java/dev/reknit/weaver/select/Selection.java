@@ -14,6 +14,7 @@ import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.ReadOnceTypes;
 import dev.reknit.weaver.check.RecordedMethods;
 import dev.reknit.weaver.check.ReplayCheck;
+import dev.reknit.weaver.check.ReplayFallback;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -181,6 +182,9 @@ public final class Selection {
             journal = choice.with(hazards.all());
         } else if (choice != null) {
             ReplayCheck.check(subject, found);
+            if (choice.fallback()) {
+                ReplayFallback.check(subject, String.valueOf(choice.reason()), found.all(), found);
+            }
         }
     }
 

@@ -1,6 +1,8 @@
 package dev.reknit.weaver.track;
 
+import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.weaver.check.Problem.Severity;
+import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
@@ -19,8 +21,9 @@ import net.bytebuddy.jar.asm.Opcodes;
  * knew then that they are saved.
  *
  * @param passed whether a class that may be woven was let pass, by its internal name
+ * @param unreachable whether a class is neither a library's nor within the reach of this weaver
  */
-record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed) {
+record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Predicate<String> unreachable) {
     private static final int NOT_MADE_SO =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD;
 
@@ -36,6 +39,11 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed) {
                 ClassModel part = index.find(each.replace('.', '/')).orElse(null);
                 if (part != null && isUnsaved(part)) {
                     found.add(failure("has state of type " + each + ", which was " + whatWasDone(part)));
+                } else if (part != null && isOutOfReach(part)) {
+                    found.add(
+                            failure(
+                                    "has state of type " + each
+                                            + ", which is in the application's packages, but excluded from weaving or in another module; weave it together with this class, make it a record, provide a StateCodec for it, or mark the field @Ephemeral"));
                 }
             }
             return found;
@@ -55,6 +63,15 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed) {
     private boolean isUnsaved(ClassModel part) {
         return (part.access() & NOT_MADE_SO) == 0
                 && (part.isWoven() ? !Names.isSaveable(part) : passed.test(part.name()));
+    }
+
+    private boolean isOutOfReach(ClassModel part) {
+        return (part.access() & NOT_MADE_SO) == 0
+                && !part.isWoven()
+                && Application.of(type.name()).has(part.name())
+                && unreachable.test(part.name())
+                && index.annotation(part, "Ldev/reknit/Checkpointed;").isEmpty()
+                && index.services(StateCodec.class.getName()).isEmpty();
     }
 
     private static String whatWasDone(ClassModel part) {

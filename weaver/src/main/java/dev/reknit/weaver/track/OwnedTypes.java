@@ -31,6 +31,7 @@ final class OwnedTypes {
 
     private final ClassIndex index;
     private final String mark;
+    private final LibraryClasses libraries;
     private final Set<String> owned = ConcurrentHashMap.newKeySet();
     private final Set<String> inherited = ConcurrentHashMap.newKeySet();
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
@@ -41,7 +42,8 @@ final class OwnedTypes {
      *
      * @param mark the interface of those that were woven before
      */
-    OwnedTypes(ClassIndex index, String mark) {
+    OwnedTypes(ClassIndex index, String mark, LibraryClasses libraries) {
+        this.libraries = libraries;
         this.index = index;
         this.mark = mark;
     }
@@ -50,8 +52,9 @@ final class OwnedTypes {
     void add(StateTypes types) {
         if (owned.size() < MOST) {
             types.declared().forEach(this::add);
-            inherited.addAll(types.inherited());
-            types.inherited().forEach(this::watchNest);
+            Set<String> above = libraries.inherited(types);
+            inherited.addAll(above);
+            above.forEach(this::watchNest);
         }
     }
 
@@ -74,6 +77,10 @@ final class OwnedTypes {
         nest.members().forEach(watched::add);
     }
 
+    LibraryClasses libraries() {
+        return libraries;
+    }
+
     /** Whether a class is a superclass of an owned one. */
     boolean isInherited(String name) {
         return inherited.contains(name);
@@ -94,12 +101,9 @@ final class OwnedTypes {
 
     /** Whether a class is owned. */
     boolean isOwned(ClassModel type) {
-        if (owned.contains(type.name())) {
-            return true;
-        }
         List<String> supertypes = type.supertypes();
         supertypes.removeIf(RawClassFile::isPlatform);
-        return isAnyOwned(supertypes, index::read);
+        return (owned.contains(type.name()) || isAnyOwned(supertypes, index::read)) && !libraries.contains(type.name());
     }
 
     private boolean isAnyOwned(List<String> names, ClassIndex.ClassFiles near) {

@@ -35,6 +35,9 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
         for (Member each : kin.members().values()) {
             List<MethodModel> methods = plans.checkpointed(each.type(), each.classFile());
             boolean own = plans.isDurable(each.type());
+            if (own || !methods.isEmpty()) {
+                types.libraries().addApplication(each.type().name());
+            }
             if (own || !methods.isEmpty() || types.isOwned(each.type())) {
                 owners.add(new Owner(each, methods));
             }

@@ -32,6 +32,7 @@ final class SavedChoice {
     private final Superclasses.Known known;
     private final Function<ClassModel, @Nullable String> durable;
     private final Injected injected;
+    private final LibraryClasses libraries;
     private final Map<String, Optional<SavedClass>> chosen = new LinkedHashMap<>();
 
     /**
@@ -44,7 +45,9 @@ final class SavedChoice {
             NestMembers kin,
             ClassIndex index,
             Superclasses.Known known,
-            Function<ClassModel, @Nullable String> durable) {
+            Function<ClassModel, @Nullable String> durable,
+            LibraryClasses libraries) {
+        this.libraries = libraries;
         this.kin = kin;
         this.index = index;
         this.known = known;
@@ -111,6 +114,7 @@ final class SavedChoice {
         return type != null
                 && type.superName() != null
                 && type.fields().stream().noneMatch(State::has)
+                && (type.fields().stream().allMatch(FieldModel::isStatic) || !libraries.hasForm(parent))
                 && hasPlainConstructor(type, heir)
                 && isBare(type.superName(), type);
     }

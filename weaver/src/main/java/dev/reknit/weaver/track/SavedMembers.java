@@ -10,6 +10,9 @@ import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.rewrite.Encoded;
 import dev.reknit.weaver.rewrite.Limits;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
@@ -40,8 +43,19 @@ final class SavedMembers {
         this.index = index;
     }
 
-    void write() {
+    /**
+     * Writes the members.
+     *
+     * @param named the fields whose comparators or clocks a constructor names
+     * @param creations makes code create tracked collections
+     */
+    void write(Set<String> named, UnaryOperator<MethodVisitor> creations) {
         shape();
+        Set<String> generated = GeneratedFields.of(type, saved, index);
+        if (!generated.isEmpty()) {
+            constant(Marks.PREFIX + "generated", "Ljava/lang/String;", String.join(",", generated));
+        }
+        initializers(named, creations);
         if (saved.reflects()) {
             constant(Names.REFLECTS, "Z", 1);
         }
@@ -123,6 +137,23 @@ final class SavedMembers {
             stack = Math.max(stack, each.stack());
         }
         end(code, stack);
+    }
+
+    /** Recovery evaluates them for final fields that a stored object lacks, and for comparators. */
+    private void initializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
+        Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
+        for (FieldModel each : saved.fields()) {
+            Initializer initializer = initializers.get(each.name());
+            if (initializer != null && (named.contains(each.name()) || (each.isFinal() && saved.classes() == null))) {
+                int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+                MethodVisitor code = creations.apply(
+                        method(access, Marks.PREFIX + "initial$" + each.name(), "()" + each.descriptor()));
+                initializer.writeValue(code);
+                code.visitInsn(Type.getType(each.descriptor()).getOpcode(Opcodes.IRETURN));
+                code.visitMaxs(initializer.stack(), 0);
+                code.visitEnd();
+            }
+        }
     }
 
     private void save(String name, boolean finals) {

@@ -25,11 +25,11 @@ final class Saving {
     private final Helpers helpers;
     private final Subtypes subtypes = new Subtypes();
 
-    Saving(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
+    Saving(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions, LibraryClasses libraries) {
         this.helpers = new Helpers(index, scope, decisions);
         this.index = index;
         this.decisions = decisions;
-        this.types = new OwnedTypes(index, OwnedTypes.SAVEABLE);
+        this.types = new OwnedTypes(index, OwnedTypes.SAVEABLE, libraries);
     }
 
     OwnedTypes types() {
@@ -61,7 +61,8 @@ final class Saving {
             }
         }
         Superclasses.Known known = (name, heir) -> tracked.is(name, heir) == null ? null : isSaved(name);
-        return nest.with(new SavedChoice(kin, index, known, type -> allowed(type, kin, plans)).choose());
+        return nest.with(
+                new SavedChoice(kin, index, known, type -> allowed(type, kin, plans), types.libraries()).choose());
     }
 
     private boolean isSaved(String name) {
@@ -95,14 +96,19 @@ final class Saving {
             byte[] classFile,
             @Nullable TrackedNest nest,
             TrackingDecisions.Plans plans,
-            Predicate<String> passed,
+            TrackingDecisions.Scope scope,
             boolean logsEffects) {
+        Predicate<String> passed = each -> scope.covers(each)
+                && decisions.hasPassed(each)
+                && !types.libraries().contains(each);
+        Predicate<String> unreachable =
+                each -> logsEffects && !scope.covers(each) && !types.libraries().contains(each);
         SavedClass known = nest == null ? null : nest.saved().get(type.name());
         List<MethodModel> methods = new ArrayList<>(Roots.withArguments(plans.checkpointed(type, classFile)));
         if (logsEffects) {
             methods.removeIf(Roots::isJournaledWithoutArguments);
         }
-        return new Outdated(index, type, passed)
+        return new Outdated(index, type, passed, unreachable)
                 .find(known != null && known.classes() != null, AllowedClasses.of(type, methods, index, subtypes));
     }
 
@@ -116,6 +122,7 @@ final class Saving {
             }
         }
         if (!methods.isEmpty()) {
+            types.libraries().addApplication(type.name());
             StateTypes values = StateTypes.ofCalls(methods, index);
             tracked.add(values);
             types.add(values);

@@ -78,6 +78,7 @@ public final class Survey {
             boolean durable = plans.isDurable(type);
             saving.addRecorded(type, types);
             if (durable || !methods.isEmpty()) {
+                types.libraries().addApplication(type.name());
                 StateTypes made = StateTypes.of(type, Roots.withArguments(methods), index);
                 types.add(made);
                 if (durable) {
@@ -115,7 +116,9 @@ public final class Survey {
             for (String each : owned.names()) {
                 if (followed.add(each)) {
                     more = true;
-                    followNest(each, owned);
+                    if (!owned.libraries().contains(each)) {
+                        followNest(each, owned);
+                    }
                     for (String heir : saving.subtypes().of(each)) {
                         index.find(heir).ifPresent(type -> owned.add(StateTypes.of(type, index)));
                     }

@@ -69,6 +69,11 @@ public final class TrackingDecisions {
             return false;
         }
 
+        /** Identifies the jar or folder of a class. That of a jar begins with {@code jar:}, if the agent reads it. */
+        default String location(String name) {
+            return covers(name) ? "" : "elsewhere";
+        }
+
         /** The lowest version of Java that the classes will run on, as far as it is known beyond what their class files say. */
         default int java() {
             return 0;
@@ -107,9 +112,10 @@ public final class TrackingDecisions {
     public TrackingDecisions(ClassIndex index, Scope scope) {
         this.index = index;
         this.scope = scope;
-        this.types = new OwnedTypes(index, OwnedTypes.TRACKED);
+        LibraryClasses libraries = new LibraryClasses(index, scope);
+        this.types = new OwnedTypes(index, OwnedTypes.TRACKED, libraries);
         this.accounts = new Accounts(index, scope, decisions);
-        this.saving = new Saving(index, scope, decisions);
+        this.saving = new Saving(index, scope, decisions, libraries);
         this.neighbours = new OutsideFieldAccess(index, scope, decisions);
     }
 
@@ -291,8 +297,7 @@ public final class TrackingDecisions {
      */
     public List<Failure> outdated(
             ClassModel type, byte[] classFile, @Nullable TrackedNest nest, Plans plans, boolean logsEffects) {
-        return saving.outdated(
-                type, classFile, nest, plans, each -> scope.covers(each) && decisions.hasPassed(each), logsEffects);
+        return saving.outdated(type, classFile, nest, plans, scope, logsEffects);
     }
 
     /** Decides that the {@link Helpers} of a durable class ask the journal for time and chance; warns of those that cannot. */

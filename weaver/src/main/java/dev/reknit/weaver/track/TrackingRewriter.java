@@ -11,7 +11,9 @@ import dev.reknit.weaver.rewrite.Limits;
 import dev.reknit.weaver.rewrite.LoggingBody;
 import dev.reknit.weaver.rewrite.SerialVersion;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
@@ -49,6 +51,7 @@ public final class TrackingRewriter extends ClassVisitor {
     private final PlainCreations plain;
     private final CollectorSites collectors;
     private final @Nullable Long serialVersion;
+    private final Set<String> named = new HashSet<>();
 
     /**
      * Creates the visitor. It is to stand before the one that moves guarded methods.
@@ -150,11 +153,15 @@ public final class TrackingRewriter extends ClassVisitor {
                 plain.around(creations(next, isConstructor), next, name, descriptor),
                 isConstructor ? Looks.Code.CONSTRUCTOR : Looks.Code.OUTSIDE_OF_SCOPES,
                 found);
+        if (isConstructor) {
+            MethodVisitor guarded = found == null
+                    ? code
+                    : new Barriers(
+                            code, nest, escapes, open, body(access, name, descriptor, -1, found.locals(), false));
+            return saved == null ? guarded : new ConstructorFields(guarded, saved, named);
+        }
         if (found == null) {
             return code;
-        }
-        if (isConstructor) {
-            return new Barriers(code, nest, escapes, open, body(access, name, descriptor, -1, found.locals(), false));
         }
         if (Type.getArgumentsAndReturnSizes(descriptor) >> 2 >= MOST_ARGUMENTS) {
             throw ClassFileException.tooLarge(name + " has no room for another parameter");
@@ -200,7 +207,7 @@ public final class TrackingRewriter extends ClassVisitor {
                     .write(tracked, nest.heirs().contains(type.name()));
         }
         if (saved != null) {
-            new SavedMembers(cv, type, saved, index).write();
+            new SavedMembers(cv, type, saved, index).write(named, code -> creations(code, false));
         }
         if (serialVersion != null) {
             constant(0, "serialVersionUID", "J", serialVersion);

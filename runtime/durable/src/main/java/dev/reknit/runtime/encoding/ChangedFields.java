@@ -84,15 +84,23 @@ final class ChangedFields {
         if (route.unknown().length == 0) {
             return;
         }
-        List<Shape.Field> fields = new ArrayList<>();
+        List<UnknownFields.Kept> fields = new ArrayList<>();
         @Nullable Object[] values = new @Nullable Object[route.unknown().length];
         for (int i = 0; i < values.length; i++) {
             Shape.Field field = route.stored().get(route.unknown()[i]);
             in.at = places[route.unknown()[i]];
             values[i] = in.boxed(field.letter());
-            fields.add(field);
+            fields.add(new UnknownFields.Kept(levelOf(field), field));
         }
         UnknownFields.keep(owner, List.copyOf(fields), values);
+    }
+
+    private String levelOf(Shape.Field field) {
+        return type.descriptor.levels().stream()
+                .filter(level -> level.fields().stream().anyMatch(each -> each == field))
+                .findFirst()
+                .orElseThrow()
+                .name();
     }
 
     /** Where the fields end. */

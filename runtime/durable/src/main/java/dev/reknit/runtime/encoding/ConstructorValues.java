@@ -192,7 +192,7 @@ public final class ConstructorValues {
             Object value =
                     Objects.requireNonNull(INITIALIZERS.get(owner).get(field)).invoke(null);
             assigned(value, owner, field);
-            return value;
+            return value != null && value.getClass() == Object.class ? new Monitor() : value;
         } catch (ReflectiveOperationException failure) {
             Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
             throw new StateReadException(
@@ -200,9 +200,10 @@ public final class ConstructorValues {
         }
     }
 
-    private static Object resolve(Name name, StateReader from) {
-        Class<?> owner = from.types().named(name.owner);
-        Object constructed = from.constructed(owner == null ? name : new Name(owner.getName(), name.field, name.index));
+    /** Returns the value with a name; null if no constructor sets it any more. */
+    static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> ofRoot) {
+        Class<?> owner = types.named(name.owner);
+        Object constructed = ofRoot.get(owner == null ? name : new Name(owner.getName(), name.field, name.index));
         if (constructed != null) {
             return constructed;
         }
@@ -216,9 +217,7 @@ public final class ConstructorValues {
                 }
             }
         }
-        throw new StateReadException(
-                "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field
-                        + ", which the constructor no longer sets. Restore the field, or annotate its replacement with @FormerNames.");
+        return null;
     }
 
     private static final class Named extends Serializer {
@@ -241,7 +240,14 @@ public final class ConstructorValues {
 
         @Override
         Object make(StateReader from) {
-            return resolve(new Name(from.takeText(), from.takeText(), from.takeInt()), from);
+            Name name = new Name(from.takeText(), from.takeText(), from.takeInt());
+            Object value = resolve(name, from.types(), from.constructed());
+            if (value == null) {
+                throw new StateReadException(
+                        "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field
+                                + ", which the constructor no longer sets. Restore the field, or annotate its replacement with @FormerNames.");
+            }
+            return value;
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.reknit.FormerNames;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The serializer of an enum: its constants by name. */
 final class EnumSerializer extends Serializer {
@@ -43,7 +44,9 @@ final class EnumSerializer extends Serializer {
         throw from.damaged("a constant that is written as an object");
     }
 
-    Object constant(String name) {
+    /** Returns the constant with a name or a former name; null if there is none. */
+    @Nullable
+    Object find(String name) {
         for (Object each : constants) {
             if (((Enum<?>) each).name().equals(name)) {
                 return each;
@@ -53,6 +56,14 @@ final class EnumSerializer extends Serializer {
             if (formerNamesOf((Enum<?>) each).contains(name)) {
                 return each;
             }
+        }
+        return null;
+    }
+
+    Object constant(String name) {
+        Object found = find(name);
+        if (found != null) {
+            return found;
         }
         throw new StateReadException("The saved state has the constant " + name + " of the enum " + type().getName()
                 + ", which has only " + descriptor().constants()

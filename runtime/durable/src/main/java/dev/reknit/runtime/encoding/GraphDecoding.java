@@ -78,10 +78,15 @@ public final class GraphDecoding {
 
     /** Whether objects are notified that they were recovered. */
     private boolean notifies = true;
+    /** The objects that are kept as they are stored, although their class is known. */
+    private final BitSet opaque = new BitSet(0);
+
+    private final UnknownParts unknown;
 
     /** Creates one that may make objects of some classes. */
     public GraphDecoding(StateTypes types) {
         this.types = types;
+        this.unknown = new UnknownParts(stored, types, this::canResolve);
     }
 
     /**
@@ -180,6 +185,8 @@ if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = Const
         owners.clear();
         settled.clear();
         lenientSlots.clear();
+        opaque.clear();
+        unknown.clear();
         lenient = false;
         order.clear();
         eager.clear();
@@ -300,9 +307,23 @@ if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = Const
         return types;
     }
 
-    @Nullable
-    Object constructed(ConstructorValues.Name name) {
-        return constructed.get(name);
+    Map<ConstructorValues.Name, Object> constructed() {
+        return constructed;
+    }
+
+    private boolean canResolve(ByteInput in) {
+        return ConstructorValues.resolve(
+                        new ConstructorValues.Name(in.text(), in.text(), in.signedInt()), types, constructed)
+                != null;
+    }
+
+    /** Returns the class by which a value is read: behind a removed field, one that keeps it as it is stored if need be. */
+    StoredClass readAs(StoredClass type, ByteInput in) {
+        return lenient && unknown.containsValue(type, in) ? type.opaque() : type;
+    }
+
+    private StoredClass typeOf(int slot) {
+        return opaque.get(slot) ? stored.typeOf(slot).opaque() : stored.typeOf(slot);
     }
 
     void outdated() {
@@ -403,7 +424,10 @@ if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = Const
     }
 
     private Object make(int slot) {
-        StoredClass type = stored.typeOf(slot);
+        if (lenient && unknown.contains(slot)) {
+            opaque.set(slot);
+        }
+        StoredClass type = typeOf(slot);
         if (underWay.get(slot)) {
             throw new StateReadException("The saved state has an object of the class " + type.descriptor.name()
                     + " in a reference cycle that cannot be rebuilt: it consists of final fields, components of"
@@ -532,7 +556,7 @@ if (each.descriptor.name().equals(ConstructorValues.NAME)) { constructed = Const
 
     /** Gives an object its other fields, and its contents. */
     void load(int slot) {
-        StoredClass type = stored.typeOf(slot);
+        StoredClass type = typeOf(slot);
         Object made = Objects.requireNonNull(slots.objects[slot]);
         Serializer serializer = formNow(slot, made);
         StateReader.Place place = reader.leave();

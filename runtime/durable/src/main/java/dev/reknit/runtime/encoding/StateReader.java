@@ -2,6 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,10 +114,9 @@ public final class StateReader extends ByteInput {
         return graph.types();
     }
 
-    /** Returns a value that the constructor of the durable object has set; null if it has not. */
-    @Nullable
-    Object constructed(ConstructorValues.Name name) {
-        return graph.constructed(name);
+    /** Returns the named values that the constructor of the durable object has set. */
+    Map<ConstructorValues.Name, Object> constructed() {
+        return graph.constructed();
     }
 
     /** Notes that no checkpoint has all objects of the state that is being read. */
@@ -309,6 +309,7 @@ public final class StateReader extends ByteInput {
         if (!type.descriptor.kind().inline || depth > DEEPEST + GraphDecoding.DEEPEST) {
             throw damaged("values nested too deep, or an object where a value should be");
         }
+        type = graph.readAs(type, this);
         Serializer serializer = graph.serializer(type);
         if (type.descriptor.kind() == Kind.ENUM && !(serializer instanceof UnknownSerializer)) {
             return type.constant(count(), serializer, this);

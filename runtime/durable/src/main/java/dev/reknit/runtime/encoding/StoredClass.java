@@ -17,6 +17,7 @@ final class StoredClass {
 
     private @Nullable Serializer serializer;
     private @Nullable FieldMapping route;
+    private @Nullable StoredClass opaque;
     private final @Nullable Object[] constants;
 
     StoredClass(Descriptor descriptor) {
@@ -29,6 +30,15 @@ final class StoredClass {
     StoredClass(Descriptor descriptor, Optional<FieldMapping> known) {
         this(descriptor);
         route = known.orElse(null);
+    }
+
+    /** Returns the same class for objects that are kept as {@link UnknownObject}s. */
+    StoredClass opaque() {
+        if (opaque == null) {
+            opaque = new StoredClass(descriptor);
+            opaque.serializer = new UnknownSerializer(descriptor);
+        }
+        return opaque;
     }
 
     /** Whether the class is as it was; true if it was not needed. */

@@ -33,17 +33,20 @@ final class UnknownFields {
         }
     };
 
-    private final List<Shape.Field> fields;
+    private final List<Kept> fields;
     private final @Nullable Object[] values;
 
-    private UnknownFields(List<Shape.Field> fields, @Nullable Object[] values) {
+    private UnknownFields(List<Kept> fields, @Nullable Object[] values) {
         this.fields = fields;
         this.values = values;
     }
 
-    private record Key(Serializer serializer, List<Shape.Field> fields) {}
+    /** A stored field, with the name of the class that declared it. */
+    record Kept(String level, Shape.Field field) {}
 
-    static void keep(Object object, List<Shape.Field> fields, @Nullable Object[] values) {
+    private record Key(Serializer serializer, List<Kept> fields) {}
+
+    static void keep(Object object, List<Kept> fields, @Nullable Object[] values) {
         AFFECTED.get(object.getClass()).set(true);
         any = true;
         Retained.CACHE.put(object, new UnknownFields(fields, values));
@@ -67,12 +70,21 @@ final class UnknownFields {
             serializer = key.serializer;
         }
 
-        private static Descriptor extend(Descriptor own, List<Shape.Field> more) {
+        /** The kept fields follow in levels of their own, named as their classes were, so that those find them again. */
+        private static Descriptor extend(Descriptor own, List<Kept> more) {
             List<Shape> levels = new ArrayList<>(own.levels());
-            Shape last = levels.remove(levels.size() - 1);
-            List<Shape.Field> fields = new ArrayList<>(last.fields());
-            more.forEach(each -> fields.add(new Shape.Field(each.name(), each.type(), false)));
-            levels.add(new Shape(last.name(), List.of(), List.copyOf(fields)));
+            for (Kept each : more) {
+                Shape last = levels.get(levels.size() - 1);
+                List<Shape.Field> fields = new ArrayList<>();
+                if (last.name().equals(each.level())) {
+                    fields.addAll(levels.remove(levels.size() - 1).fields());
+                }
+                fields.add(new Shape.Field(each.field().name(), each.field().type(), false));
+                levels.add(new Shape(each.level(), List.of(), List.copyOf(fields)));
+            }
+            if (!levels.get(levels.size() - 1).name().equals(own.name())) {
+                levels.add(new Shape(own.name(), List.of(), List.of())); // The last level names the class.
+            }
             return Descriptor.of(own.kind(), List.copyOf(levels));
         }
 
@@ -81,7 +93,7 @@ final class UnknownFields {
             serializer.write(object, to);
             UnknownFields kept = Retained.CACHE.getIfPresent(object);
             for (int i = 0; kept != null && i < kept.values.length; i++) {
-                UnknownSerializer.put(kept.fields.get(i).letter(), kept.values[i], to);
+                UnknownSerializer.put(kept.fields.get(i).field().letter(), kept.values[i], to);
             }
         }
 

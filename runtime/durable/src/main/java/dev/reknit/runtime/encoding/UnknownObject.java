@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,5 +19,28 @@ final class UnknownObject {
     UnknownObject(UnknownSerializer serializer, int fields) {
         this.serializer = serializer;
         this.fields = new @Nullable Object[fields];
+    }
+
+    /** Values are equal by their contents, so that later changes of a map find their keys. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other
+                || (other instanceof UnknownObject that
+                        && serializer.descriptor().kind().inline
+                        && identity().equals(that.identity()));
+    }
+
+    @Override
+    public int hashCode() {
+        return serializer.descriptor().kind().inline ? identity().hashCode() : System.identityHashCode(this);
+    }
+
+    private List<Object> identity() {
+        Descriptor type = serializer.descriptor();
+        return List.of(
+                type.name(),
+                type.constants().isEmpty() ? "" : type.constants().get(constant),
+                Arrays.asList(fields),
+                contents);
     }
 }

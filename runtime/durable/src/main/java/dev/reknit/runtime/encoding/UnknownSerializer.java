@@ -1,6 +1,9 @@
 package dev.reknit.runtime.encoding;
 
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The serializer of a class that is not there any more: as it stands in what was read. */
@@ -93,5 +96,32 @@ final class UnknownSerializer extends Serializer {
             ((UnknownObject) made).contents.add(from.takeReference());
         }
         return index;
+    }
+
+    @Override
+    void clear(Object there) {
+        ((UnknownObject) there).contents.clear();
+    }
+
+    @Override
+    void change(Object made, StateReader from) {
+        List<@Nullable Object> contents = ((UnknownObject) made).contents;
+        int width = descriptor().contents() == Contents.ENTRIES ? 2 : 1;
+        Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
+        for (int i = 0; i + width <= contents.size(); i += width) {
+            entries.put(contents.get(i), contents.get(i + width - 1));
+        }
+        while (!from.atEnd()) {
+            boolean present = from.takeBoolean();
+            Object key = from.takeReference();
+            if (present) {
+                entries.put(key, width == 2 ? from.takeReference() : key);
+            } else {
+                entries.remove(key);
+            }
+        }
+        contents.clear();
+        entries.forEach(
+                (key, value) -> contents.addAll(Arrays.asList(key, value).subList(0, width)));
     }
 }

@@ -1,0 +1,140 @@
+package dev.reknit.runtime.encoding;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Finds the stored objects that cannot be created because they lead to a class or an enum constant that this version of
+ * the application lacks. Behind a removed field they are kept as {@link UnknownObject}s. For one thread.
+ */
+final class UnknownParts {
+    private final StoredGraph stored;
+    private final StateTypes types;
+    private final Predicate<ByteInput> canResolve;
+    private final BitSet decided = new BitSet(0);
+    private final BitSet unknown = new BitSet(0);
+
+    UnknownParts(StoredGraph stored, StateTypes types, Predicate<ByteInput> canResolve) {
+        this.canResolve = canResolve;
+        this.stored = stored;
+        this.types = types;
+    }
+
+    void clear() {
+        decided.clear();
+        unknown.clear();
+    }
+
+    /** Returns whether the object in a slot is one of them. */
+    boolean contains(int start) {
+        if (!decided.get(start)) {
+            decide(start);
+        }
+        return unknown.get(start);
+    }
+
+    /** Returns whether the value that begins at the input's position, behind its class, is one of them. */
+    boolean containsValue(StoredClass type, ByteInput at) {
+        List<Integer> targets = new ArrayList<>();
+        return isUnknown(type, new ByteInput(at.bytes, at.at, at.end), targets)
+                || targets.stream().anyMatch(this::contains);
+    }
+
+    /** Walks everything reachable, and then passes each finding on to the objects that refer to it. */
+    private void decide(int start) {
+        Map<Integer, List<Integer>> holders = new HashMap<>();
+        Deque<Integer> found = new ArrayDeque<>();
+        Deque<Integer> ahead = new ArrayDeque<>(List.of(start));
+        decided.set(start);
+        for (Integer slot = ahead.poll(); slot != null; slot = ahead.poll()) {
+            List<Integer> targets = new ArrayList<>();
+            if (isUnknown(slot, targets)) {
+                found.add(slot);
+            }
+            for (int each : targets) {
+                holders.computeIfAbsent(each, any -> new ArrayList<>()).add(slot);
+                if (unknown.get(each)) {
+                    found.add(slot);
+                } else if (!decided.get(each)) {
+                    decided.set(each);
+                    ahead.add(each);
+                }
+            }
+        }
+        for (Integer slot = found.poll(); slot != null; slot = found.poll()) {
+            if (!unknown.get(slot)) {
+                unknown.set(slot);
+                found.addAll(holders.getOrDefault(slot, List.of()));
+            }
+        }
+    }
+
+    private boolean isUnknown(int slot, List<Integer> targets) {
+        Object made = stored.slots().objects[slot];
+        if (made != null) {
+            return made instanceof UnknownObject;
+        }
+        StoredClass type = stored.typeOf(slot);
+        ByteInput in = stored.input(slot);
+        boolean any = isUnknown(type, in, targets);
+        Contents contents = type.descriptor.contents();
+        if (any || (contents != Contents.ELEMENTS && contents != Contents.ENTRIES)) {
+            return any;
+        }
+        while (!in.atEnd() && !any) {
+            any = isUnknownReference(in, targets);
+        }
+        for (StoredGraph.Piece each : stored.pieces(slot)) {
+            for (ByteInput more = stored.input(each); !more.atEnd() && !any; ) {
+                boolean hasValue = each.kind() == ClassTable.CHANGES && more.bool() && contents == Contents.ENTRIES;
+                any = isUnknownReference(more, targets) || (hasValue && isUnknownReference(more, targets));
+            }
+        }
+        return any;
+    }
+
+    /** Reads the fields of an object or value. A removed field keeps its own value, so it does not count. */
+    private boolean isUnknown(StoredClass type, ByteInput in, List<Integer> targets) {
+        Serializer serializer = type.serializer(types);
+        if (serializer instanceof UnknownSerializer) {
+            return true;
+        }
+        if (serializer instanceof EnumSerializer constants) {
+            int index = in.count();
+            return index < type.descriptor.constants().size()
+                    && constants.find(type.descriptor.constants().get(index)) == null;
+        }
+        if (serializer == ConstructorValues.SERIALIZER) {
+            return !canResolve.test(in);
+        }
+        for (int left = type.descriptor.kind() == Kind.CODEC ? in.countOfWhatIsLeft() : 0; left > 0; left--) {
+            stored.scan().skip('L', in, null);
+        }
+        FieldMapping route = type.route();
+        for (int i = 0; i < type.fields().size(); i++) {
+            char letter = type.fields().get(i).letter();
+            if (letter != 'L' || (route != null && Arrays.binarySearch(route.unknown(), i) >= 0)) {
+                stored.scan().skip(letter, in, null);
+            } else if (isUnknownReference(in, targets)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isUnknownReference(ByteInput in, List<Integer> targets) {
+        if (in.atEnd() || in.bytes[in.at] != Tag.VALUE) {
+            stored.scan().skip('L', in, number -> targets.add(stored.slot(number)));
+            return false;
+        }
+        in.at++;
+        return isUnknown(stored.stored(in.count()), in, targets);
+    }
+}

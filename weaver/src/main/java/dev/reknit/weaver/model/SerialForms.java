@@ -1,0 +1,23 @@
+package dev.reknit.weaver.model;
+
+/** Recognizes the classes that define a serialized form of their own, through which the runtime saves a library's. */
+public final class SerialForms {
+    private SerialForms() {}
+
+    /** Returns whether a class declares or inherits one. */
+    public static boolean isDefined(ClassModel type, ClassIndex index) {
+        if (!index.isSubtype(type.name(), "java/io/Serializable").orElse(false)) {
+            return false;
+        }
+        boolean found = index.isSubtype(type.name(), "java/io/Externalizable").orElse(false);
+        for (ClassModel each : index.withSuperclasses(type)) {
+            found |= each.method("writeObject", "(Ljava/io/ObjectOutputStream;)V")
+                            .isPresent()
+                    || each.method("readObject", "(Ljava/io/ObjectInputStream;)V")
+                            .isPresent()
+                    || each.method("writeReplace", "()Ljava/lang/Object;").isPresent()
+                    || each.method("readResolve", "()Ljava/lang/Object;").isPresent();
+        }
+        return found;
+    }
+}

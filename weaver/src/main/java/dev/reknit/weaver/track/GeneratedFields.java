@@ -1,0 +1,187 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.model.CallGraph;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.ClassModel;
+import dev.reknit.weaver.model.CodeUses;
+import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.LibraryInputs;
+import dev.reknit.weaver.model.RawClassFile;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+import net.bytebuddy.utility.OpenedClassReader;
+
+/**
+ * Finds the final fields that a constructor initializes from a clock or a random source. It follows such a value through
+ * the statement that reads it, local variables, other fields, {@code this(…)} and the results of the application's
+ * methods. For one thread.
+ */
+final class GeneratedFields {
+    private final ClassModel type;
+    private final ClassIndex index;
+    private final CodeUses code;
+    private final Predicate<String> isLibrary;
+    private final Set<String> fields = new TreeSet<>();
+
+    /** The parameters that another constructor fills with a generated value: a descriptor, then a local variable. */
+    private final Set<String> parameters = new HashSet<>();
+
+    /** Whether methods return such a value; false while one is being read. */
+    private final Map<Use, Boolean> results = new HashMap<>();
+
+    private GeneratedFields(ClassModel type, ClassIndex index) {
+        this.type = type;
+        this.index = index;
+        this.code = new CodeUses(index);
+        this.isLibrary = CallGraph.ofLibraries(type);
+    }
+
+    /** Returns the names of those among the saved fields of a class. */
+    static Set<String> of(ClassModel type, SavedClass saved, ClassIndex index) {
+        Set<String> finals = new TreeSet<>();
+        for (FieldModel each : saved.fields()) {
+            if (each.isFinal()) {
+                finals.add(each.name());
+            }
+        }
+        if (!finals.isEmpty()) {
+            finals.retainAll(new GeneratedFields(type, index).find());
+        }
+        return finals;
+    }
+
+    private Set<String> find() {
+        int before;
+        do {
+            before = fields.size() + parameters.size();
+            CodeUses.read(
+                    index,
+                    type.name(),
+                    each -> each.startsWith("<init>") ? new Flow(each.substring("<init>".length())) : null);
+        } while (before != fields.size() + parameters.size());
+        return fields;
+    }
+
+    private boolean isSource(Use call) {
+        if (RawClassFile.isPlatform(call.owner())) {
+            return LibraryInputs.ofPlatform(call).isPresent();
+        }
+        if (isLibrary.test(call.owner())) {
+            return LibraryInputs.of(index, code, call).isPresent();
+        }
+        if (call.isField() || call.descriptor().endsWith(")V") || call.owner().startsWith("[")) {
+            return false;
+        }
+        if (results.putIfAbsent(call, false) == null) {
+            Flow flow = new Flow("");
+            CodeUses.read(index, declaring(call), each -> each.equals(call.member()) ? flow : null);
+            results.put(call, flow.returnsGenerated);
+        }
+        return results.getOrDefault(call, false);
+    }
+
+    private String declaring(Use call) {
+        ClassModel owner = index.find(call.owner()).orElse(null);
+        for (ClassModel each : owner == null ? List.<ClassModel>of() : index.withSuperclasses(owner)) {
+            if (each.method(call.name(), call.descriptor()).isPresent()) {
+                return each.name();
+            }
+        }
+        return call.owner();
+    }
+
+    /** Reads one method. The value of a statement counts as generated if any of its operands is. */
+    private final class Flow extends MethodVisitor {
+        /** The descriptor of the constructor; empty for another method. */
+        private final String constructor;
+
+        private final Set<Integer> locals = new HashSet<>();
+
+        /** The types of the results since the first generated one, which show the arguments of {@code this(…)} that are. */
+        private final Set<Type> produced = new HashSet<>();
+
+        private boolean generated;
+        private boolean returnsGenerated;
+        private int unconstructed;
+
+        Flow(String constructor) {
+            super(OpenedClassReader.ASM_API);
+            this.constructor = constructor;
+        }
+
+        @Override
+        public void visitVarInsn(int opcode, int local) {
+            if (opcode < Opcodes.ISTORE) {
+                generated |= locals.contains(local) || parameters.contains(constructor + local);
+            } else if (take()) {
+                locals.add(local);
+            }
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            boolean own = owner.equals(type.name()) && !constructor.isEmpty();
+            if (opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC) {
+                generated |= own ? fields.contains(name) : isSource(new Use(true, owner, name, descriptor));
+            } else if (take() && own) {
+                fields.add(name);
+            }
+        }
+
+        @Override
+        public void visitTypeInsn(int opcode, String name) {
+            unconstructed += opcode == Opcodes.NEW ? 1 : 0;
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (name.equals("<init>") && unconstructed == 0) {
+                if (take() && owner.equals(type.name())) {
+                    addParameters(descriptor);
+                }
+            } else if (name.equals("<init>") || !descriptor.endsWith(")V")) {
+                unconstructed -= name.equals("<init>") ? 1 : 0;
+                generated |= isSource(new Use(false, owner, name, descriptor));
+                if (generated) {
+                    produced.add(name.equals("<init>") ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
+                }
+            } else if (!owner.startsWith("kotlin/jvm/internal/")) { // Its null checks stand within expressions.
+                generated = false;
+            }
+        }
+
+        private void addParameters(String descriptor) {
+            int local = 1;
+            for (Type each : Type.getArgumentTypes(descriptor)) {
+                if (produced.contains(each)) {
+                    parameters.add(descriptor + local);
+                }
+                local += each.getSize();
+            }
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
+                returnsGenerated |= take();
+            } else if (opcode == Opcodes.ATHROW) {
+                generated = false;
+            }
+        }
+
+        private boolean take() {
+            boolean was = generated;
+            generated = false;
+            return was;
+        }
+    }
+}
