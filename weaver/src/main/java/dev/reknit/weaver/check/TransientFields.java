@@ -50,9 +50,10 @@ final class TransientFields {
     /** Those that constructors write, unless recovery runs their initializers or a method that may set them. */
     private static Set<String> unset(Subject part) {
         CodeUses code = new CodeUses(part.index());
+        Predicate<String> isLibrary = CallGraph.ofLibraries(part.type());
         Set<String> unset = new TreeSet<>();
         for (ClassModel type : part.hierarchy().classes()) {
-            if (RawClassFile.isPlatform(type.name())) {
+            if (RawClassFile.isPlatform(type.name()) || (!type.isWoven() && isLibrary.test(type.name()))) {
                 break;
             }
             Set<String> written = new TreeSet<>();

@@ -73,7 +73,10 @@ final class ConstructorFields extends MethodVisitor {
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         if (opcode == Opcodes.PUTFIELD) {
-            if (owner.equals(saved.name()) && isSaved(name) && descriptor.startsWith("L")) {
+            // The parts of a state may share an injected clock that is itself not saved.
+            if (owner.equals(saved.name())
+                    && descriptor.startsWith("L")
+                    && (isSaved(name) || NAMED.contains(descriptor))) {
                 prepare(name, descriptor);
             }
             holdsNamed = false;

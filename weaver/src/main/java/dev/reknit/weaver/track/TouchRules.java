@@ -26,6 +26,7 @@ final class TouchRules {
             java/util/Comparator java/lang/CharSequence java/util/Objects java/nio/file/
             kotlin/jvm/internal/ scala/runtime/ com/google/common/base/Preconditions org/springframework/util/Assert
             dev/reknit/runtime/state/ dev/reknit/runtime/journal/Recorded
+            dev/reknit/runtime/encoding/ConstructorValues
             """);
 
     /** Their methods that write to an argument all the same. */
@@ -43,6 +44,7 @@ final class TouchRules {
             scala/Predef scala/Option scala/Some scala/Tuple org/codehaus/groovy/runtime/ com/google/common/collect/
             com/google/common/base/ com/google/common/cache/ com/github/benmanes/caffeine/
             org/apache/commons/collections org/springframework/util/CollectionUtils
+            it/unimi/dsi/fastutil/ org/eclipse/collections/ org/roaringbitmap/
             """);
 
     /** Methods of any class that only read. */

@@ -1,17 +1,22 @@
 package dev.reknit.runtime.encoding;
 
 import dev.reknit.runtime.state.collections.Shown;
+import java.lang.invoke.SerializedLambda;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The serializers of the platform's orders, and of those that it makes of others. */
 final class Comparators {
     static final Map<Class<?>, Serializer> ALL = new HashMap<>();
+
+    private static final Class<?> REVERSED =
+            Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER).getClass();
 
     static {
         constant("java.util.Comparator.naturalOrder", Comparator.<Integer>naturalOrder());
@@ -29,12 +34,58 @@ final class Comparators {
                 (order, to) -> to.putBoolean(order.compare(null, "") < 0),
                 from -> from.takeBoolean() ? Comparator::nullsFirst : Comparator::nullsLast,
                 Comparator.nullsFirst(null));
+        ALL.compute(Comparator.nullsFirst(null).getClass(), (type, plain) -> new Nulls(Objects.requireNonNull(plain)));
     }
 
     private Comparators() {}
 
     private static void constant(String name, Comparator<?> value) {
         ALL.put(value.getClass(), BuiltIn.value(value.getClass(), name, "", (any, to) -> {}, from -> value));
+    }
+
+    private static @Nullable Object inner(Comparator<?> order) {
+        if (order.getClass() == REVERSED) {
+            return order.reversed();
+        }
+        List<Object> of = Shown.by(order);
+        return of.isEmpty() ? null : of.get(0);
+    }
+
+    /** The JDK does not reveal a lambda within {@code nullsFirst}, so such an order counts as a lambda itself. */
+    private static final class Nulls extends Serializer {
+        private final Serializer plain;
+        private final Serializer ofLambda;
+
+        Nulls(Serializer plain) {
+            super(plain.type(), plain.shapes(), plain.descriptor());
+            this.plain = plain;
+            this.ofLambda = new RefusedSerializer(
+                    plain.type(), "which wraps a lambda: use an enum constant, or an object of a woven class");
+        }
+
+        private Serializer select(Object order) {
+            return inner((Comparator<?>) order) instanceof SerializedLambda ? ofLambda : plain;
+        }
+
+        @Override
+        Serializer of(Object object) {
+            return select(object).of(object);
+        }
+
+        @Override
+        void put(Object object, StateWriter to) {
+            select(object).put(object, to);
+        }
+
+        @Override
+        void write(Object object, StateWriter to) {
+            select(object).write(object, to);
+        }
+
+        @Override
+        Object make(StateReader from) {
+            return plain.make(from);
+        }
     }
 
     /** What is made of another order. */
@@ -52,8 +103,7 @@ final class Comparators {
                         fields + "=of Ljava/util/Comparator;",
                         (order, to) -> {
                             write.accept(order, to);
-                            List<Object> of = Shown.by(order);
-                            to.putReference(of.isEmpty() ? null : of.get(0));
+                            to.putReference(inner(order));
                         },
                         from -> cast(make.apply(from).apply(other(from))),
                         (made, from) -> {}));

@@ -162,7 +162,9 @@ public final class ConstructorValues {
         Map<Name, Object> values = new HashMap<>();
         for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
             for (Field field : Saveable.class.isAssignableFrom(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
-                if (Settling.isSaved(field)) {
+                if (Settling.isSaved(field)
+                        || field.getType() == Comparator.class
+                        || InstantSource.class.isAssignableFrom(field.getType())) {
                     within(Instances.get(field, root))
                             .forEach(value -> origins(value).forEach(each -> add(each.name, value, field, values)));
                 }

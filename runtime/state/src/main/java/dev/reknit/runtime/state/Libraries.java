@@ -4,9 +4,11 @@ import dev.reknit.Ephemeral;
 import dev.reknit.runtime.GuardedMethod;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Distinguishes the classes of libraries from those of the application. In the application, {@code transient} excludes
@@ -57,6 +59,16 @@ final class Libraries {
         }
     };
 
+    private static final ClassValue<Optional<Field>> OUTER = new ClassValue<>() {
+        @Override
+        protected Optional<Field> computeValue(Class<?> type) {
+            return Stream.<Class<?>>iterate(type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
+                    .flatMap(Libraries::declaredFields)
+                    .filter(each -> each.isSynthetic() && each.getName().startsWith("this$") && each.trySetAccessible())
+                    .findFirst();
+        }
+    };
+
     private Libraries() {}
 
     /** Counts the top-level packages of a checkpointed class as the application's. */
@@ -102,6 +114,16 @@ final class Libraries {
                 && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)
                 && !field.isAnnotationPresent(Ephemeral.class)
                 && (isLibrary(type) || isLibrary(field.getDeclaringClass()));
+    }
+
+    /** Returns the enclosing instance of an inner object; null if it has none. */
+    static @Nullable Object outerOf(Object inner) {
+        try {
+            Field outer = OUTER.get(inner.getClass()).orElse(null);
+            return outer == null ? null : outer.get(inner);
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
     }
 
     private static boolean isWoven(Class<?> type) {

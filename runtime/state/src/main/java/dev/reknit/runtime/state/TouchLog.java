@@ -65,7 +65,7 @@ public final class TouchLog {
             log.touches().touch(target, PartWalk.Depth.OBJECT);
             if ((target instanceof Collection || target instanceof Map)
                     && Libraries.hasLibraryState(target.getClass())) {
-                log.touches().touchKept(target); // It may be a view of a part.
+                log.touches().touchView(target);
             }
         }
     }

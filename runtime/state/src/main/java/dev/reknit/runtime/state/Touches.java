@@ -123,6 +123,16 @@ final class Touches {
         }
     }
 
+    /** Copies the part that a library's collection may be a view of. An inner object is restored with that part. */
+    void touchView(Object view) {
+        Object outer = Libraries.outerOf(view);
+        if (outer != null && findOwners() && StateParts.isKnown(owners, outer)) {
+            log.copy(view);
+        } else {
+            touchKept(view);
+        }
+    }
+
     /** Copies the parts that an unwoven object or class has kept. */
     void touchKept(Object holder) {
         if (!KeptParts.mayBeIn(holder)

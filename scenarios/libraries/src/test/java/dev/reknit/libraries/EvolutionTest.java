@@ -1,0 +1,37 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Two releases take turns on one store. Each lacks classes, fields and constants of the other. */
+@Tag("integration")
+class EvolutionTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @EnumSource
+    void upgradeRollbackAndUpgrade_loseNothing(Program.Way way) throws Exception {
+        Program first = new Program(way, folder, "release1");
+        Program second = new Program(way, folder, "release2");
+        assertThat(first.problems()).isEmpty();
+        assertThat(second.problems()).isEmpty();
+
+        List<String> created = first.run("Shop", "create");
+        String ids = created.get(0);
+        String coupons = created.get(1);
+        assertThat(coupons).isEqualTo("A [B] [C, D] {E=1, G=3} {GOLD=F} [GOLD] H [I] J K [L] M");
+
+        assertThat(second.run("Shop", "extend"))
+                .containsExactly(ids, "fee 2", "[book [new] 14 false, pen [] 14 true] 1 ARCHIVED");
+        assertThat(first.run("Shop", "sell")).containsExactly(ids, coupons, "fee 1", "[book, pen, ink]");
+        assertThat(second.run("Shop", "show"))
+                .containsExactly(ids, "fee 2", "[book [new] 14 false, pen [] 14 true, ink [] 14 false] 1 ARCHIVED");
+    }
+}

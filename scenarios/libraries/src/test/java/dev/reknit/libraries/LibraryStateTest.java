@@ -1,0 +1,55 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Library classes and everyday JDK types as state. The program compares each field with a twin that never fails. */
+@Tag("integration")
+class LibraryStateTest {
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @EnumSource
+    void failuresKillsAndShutdowns_leaveEveryTypeAsItsTwin(Program.Way way) throws Exception {
+        Program program = new Program(way, folder, "libraries");
+        String newer = System.getProperty("reknit.libraries.newer", "");
+        boolean hasNewer = Files.exists(Path.of(newer, "bin", "java"));
+
+        assertThat(program.problems()).allMatch(each -> each.contains("inherits com.acme.Holdings.change"));
+        assertThat(program.run("Libraries", "0", "3", "kill")).containsExactly("checked 3");
+        assertThat(program.run("Libraries", "3", "6", "exit")).containsExactly("checked 6");
+        assertThat(program.runOn(hasNewer ? newer : System.getProperty("java.home"), "Libraries", "6", "8", "more"))
+                .containsExactly(
+                        "checked 8",
+                        "a view of a library's internals is rejected",
+                        "an undeclared library class is rejected",
+                        "a sentinel is rejected");
+    }
+
+    @Test
+    void typesAndMethodsThatCannotWork_failTheBuildWithTheRemedy() throws Exception {
+        List<String> errors = new Program(Program.Way.BUILD, folder, "rejected")
+                .problems().stream().filter(each -> each.startsWith("ERROR")).toList();
+
+        assertThat(errors).hasSize(6);
+        assertThat(errors).anySatisfy(each -> assertThat(each).contains("Cached.prices", "is a cache", "@Ephemeral"));
+        assertThat(errors)
+                .anySatisfy(each -> assertThat(each).contains("Threads.workers", "java.lang.Thread", "@Ephemeral"));
+        assertThat(errors)
+                .anySatisfy(each -> assertThat(each)
+                        .contains("Charging.pay", "the service in the field gateway", "(home)", "journal = CALLS"));
+        assertThat(errors).anySatisfy(each -> assertThat(each).contains("Writing.pay", "reaches files"));
+        assertThat(errors).anySatisfy(each -> assertThat(each).contains("Counting.pay", "the static field"));
+        assertThat(errors)
+                .anySatisfy(each -> assertThat(each).contains("Indexing.pay", "System.out", "@AfterRecovery"));
+    }
+}

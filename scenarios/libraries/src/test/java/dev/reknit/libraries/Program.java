@@ -1,0 +1,122 @@
+package dev.reknit.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.project.ProjectInputs;
+import dev.reknit.weaver.project.ProjectWeaver;
+import dev.reknit.weaver.project.WeaveOptions;
+import dev.reknit.weaver.project.WovenProject;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** A program of {@code src/test/resources/programs}, which is compiled, woven one way, and run in its own JVM. */
+final class Program {
+    private static final Path SOURCES = Path.of("src/test/resources/programs");
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    enum Way {
+        BUILD,
+        AGENT
+    }
+
+    private final Way way;
+    private final Path folder;
+    private final Path classes;
+    private final List<Problem> problems = new ArrayList<>();
+
+    /** Compiles folders of sources together. Programs in the same folder share their store. */
+    Program(Way way, Path folder, String... sources) throws IOException {
+        this.way = way;
+        this.folder = folder;
+        this.classes = Files.createTempDirectory(folder, "classes");
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", classes.toString()));
+        for (String each : sources) {
+            files(SOURCES.resolve(each)).forEach(file -> arguments.add(file.toString()));
+        }
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
+        if (way == Way.BUILD) {
+            weave();
+        }
+    }
+
+    static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private void weave() throws IOException {
+        SortedMap<String, byte[]> compiled = new TreeMap<>();
+        for (Path each : files(classes)) {
+            compiled.put(
+                    classes.relativize(each).toString().replace(File.separatorChar, '/'), Files.readAllBytes(each));
+        }
+        List<Path> classPath = Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
+                .filter(each -> !each.isEmpty())
+                .map(Path::of)
+                .toList();
+        WeaveOptions options = new WeaveOptions(List.of(), List.of(), List.of(), true, true, false);
+        WovenProject woven =
+                ProjectWeaver.weave(compiled, new ProjectInputs(folder, classes, classPath, List.of(), true, options));
+        assertThat(woven.failures()).isEmpty();
+        woven.report().classes().forEach(each -> problems.addAll(each.problems()));
+        for (Map.Entry<String, byte[]> each : woven.rewritten().entrySet()) {
+            Files.write(classes.resolve(each.getKey()), each.getValue());
+        }
+    }
+
+    /** Returns the errors and warnings of the build. */
+    List<String> problems() {
+        return problems.stream()
+                .map(each -> each.severity() + " " + each.line())
+                .toList();
+    }
+
+    /** Runs a main class of {@code com.acme} with verification and without fallback comparisons; returns its output. */
+    List<String> run(String main, String... arguments) throws IOException, InterruptedException {
+        return runOn(System.getProperty("java.home"), main, arguments);
+    }
+
+    List<String> runOn(String javaHome, String main, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(javaHome, "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dreknit/verify=strict"));
+        if (way == Way.AGENT) {
+            command.add("-javaagent:" + System.getProperty("reknit.libraries.agent"));
+        }
+        command.addAll(List.of("-cp", classes + File.pathSeparator + CLASS_PATH, "com.acme." + main));
+        command.addAll(List.of(arguments));
+        Path out = folder.resolve("out.txt");
+        Path err = folder.resolve("err.txt");
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(process.exitValue())
+                .as(Files.readString(out) + Files.readString(err))
+                .isZero();
+        assertThat(Files.readString(err)).doesNotContain("SEVERE", "ERROR");
+        return Files.readAllLines(out);
+    }
+}
