@@ -53,8 +53,9 @@ import java.time.temporal.ChronoUnit;
  * }
  * }</pre>
  *
- * <p>Final fields keep the references that the constructor assigned, and their targets are filled in place. Only one
- * live object may have a given name and key. {@code docs/durability.md} states the guarantees.
+ * <p>Final fields keep the references that the constructor assigned, and their targets are filled in place. One that
+ * is initialized from a clock or a random source gets its saved value back. Only one live object may have a given name
+ * and key. {@code docs/durability.md} states the guarantees.
  */
 @Documented
 @Inherited

@@ -105,6 +105,7 @@ class Holdings {
     private final Bag<String> bag = new TreeBag<>();
     private final MultiValuedMap<String, Integer> valued = new ArrayListValuedHashMap<>();
     private final Recent recent = new Recent();
+    private final org.shelves.Tally tally = new org.shelves.Tally();
 
     private final RoaringBitmap bits = new RoaringBitmap();
     private final ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -174,6 +175,7 @@ class Holdings {
         valued.put("k" + i % 2, i);
         recent.add(text);
         recent.added++;
+        tally.add(i);
 
         bits.add(i * 50_000);
         if (lastNode != null) {
@@ -235,6 +237,7 @@ class Holdings {
         all.put("bag", bag);
         all.put("valued", new TreeMap<>(valued.asMap()));
         all.put("recent", recent + " " + recent.added);
+        all.put("tally", tally);
         all.put("bits", bits);
         all.put("json", json + " " + json.findValues("long").stream().allMatch(JsonNode::isLong));
         all.put("message", new TreeMap<>(message.getFieldsMap()));

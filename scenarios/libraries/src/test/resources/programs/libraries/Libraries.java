@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.shelves.Watched;
 
 @Checkpointed
 public class Libraries extends Holdings {
@@ -31,6 +32,7 @@ public class Libraries extends Holdings {
     @Ephemeral
     private final Map<Integer, Long> alias = aliased;
 
+    private final Watched watched = new Watched();
     private final Clock clock;
     private final List<Stamped> stamped = new ArrayList<>();
     private final TreeSet<Integer> byRest;
@@ -123,6 +125,10 @@ public class Libraries extends Holdings {
     }
 
     private void checkLimits() {
+        Watched.writes = 0;
+        keep("text");
+        keep(null);
+        System.out.println("an unused library object is written " + Watched.writes + " times");
         reject("a view of a library's internals", indexed.keySet(), "view");
         reject("an undeclared library class", new com.fasterxml.jackson.core.Version(1, 2, 3, "", "", ""), "declare");
         reject("a sentinel", new Object(), "java.lang.Object");

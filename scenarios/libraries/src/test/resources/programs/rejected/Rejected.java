@@ -24,6 +24,11 @@ class Rejected {
         private final ImmutableList<Thread> workers = ImmutableList.of();
     }
 
+    @Checkpointed
+    static class Customers {
+        private com.acme.model.Address address;
+    }
+
     interface Gateway {
         void charge(int cents);
     }

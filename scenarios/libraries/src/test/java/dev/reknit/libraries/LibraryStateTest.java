@@ -20,7 +20,7 @@ class LibraryStateTest {
     @ParameterizedTest
     @EnumSource
     void failuresKillsAndShutdowns_leaveEveryTypeAsItsTwin(Program.Way way) throws Exception {
-        Program program = new Program(way, folder, "libraries");
+        Program program = new Program(way, folder, "libraries", "dependency");
         String newer = System.getProperty("reknit.libraries.newer", "");
         boolean hasNewer = Files.exists(Path.of(newer, "bin", "java"));
 
@@ -30,6 +30,7 @@ class LibraryStateTest {
         assertThat(program.runOn(hasNewer ? newer : System.getProperty("java.home"), "Libraries", "6", "8", "more"))
                 .containsExactly(
                         "checked 8",
+                        "an unused library object is written 0 times",
                         "a view of a library's internals is rejected",
                         "an undeclared library class is rejected",
                         "a sentinel is rejected");
@@ -37,10 +38,13 @@ class LibraryStateTest {
 
     @Test
     void typesAndMethodsThatCannotWork_failTheBuildWithTheRemedy() throws Exception {
-        List<String> errors = new Program(Program.Way.BUILD, folder, "rejected")
+        List<String> errors = new Program(Program.Way.BUILD, folder, "rejected", "dependency")
                 .problems().stream().filter(each -> each.startsWith("ERROR")).toList();
 
-        assertThat(errors).hasSize(6);
+        assertThat(errors).hasSize(7);
+        assertThat(errors)
+                .anySatisfy(
+                        each -> assertThat(each).contains("com.acme.model.Address", "another module", "StateCodec"));
         assertThat(errors).anySatisfy(each -> assertThat(each).contains("Cached.prices", "is a cache", "@Ephemeral"));
         assertThat(errors)
                 .anySatisfy(each -> assertThat(each).contains("Threads.workers", "java.lang.Thread", "@Ephemeral"));

@@ -23,7 +23,6 @@ import javax.tools.ToolProvider;
 /** A program of {@code src/test/resources/programs}, which is compiled, woven one way, and run in its own JVM. */
 final class Program {
     private static final Path SOURCES = Path.of("src/test/resources/programs");
-    private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     enum Way {
         BUILD,
@@ -34,22 +33,29 @@ final class Program {
     private final Path folder;
     private final Path classes;
     private final List<Problem> problems = new ArrayList<>();
+    private String classPath = System.getProperty("java.class.path");
 
-    /** Compiles folders of sources together. Programs in the same folder share their store. */
-    Program(Way way, Path folder, String... sources) throws IOException {
+    /** Compiles a folder of sources, and others that are not woven. Programs in the same folder share their store. */
+    Program(Way way, Path folder, String sources, String... dependencies) throws IOException {
         this.way = way;
         this.folder = folder;
-        this.classes = Files.createTempDirectory(folder, "classes");
-        List<String> arguments =
-                new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", classes.toString()));
-        for (String each : sources) {
-            files(SOURCES.resolve(each)).forEach(file -> arguments.add(file.toString()));
+        for (String each : dependencies) {
+            classPath += File.pathSeparator + compile(each);
         }
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
-                .isZero();
+        this.classes = compile(sources);
         if (way == Way.BUILD) {
             weave();
         }
+    }
+
+    private Path compile(String sources) throws IOException {
+        Path output = Files.createTempDirectory(folder, sources);
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-nowarn", "-cp", classPath, "-d", output.toString()));
+        files(SOURCES.resolve(sources)).forEach(file -> arguments.add(file.toString()));
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
+        return output;
     }
 
     static List<Path> files(Path root) throws IOException {
@@ -64,13 +70,13 @@ final class Program {
             compiled.put(
                     classes.relativize(each).toString().replace(File.separatorChar, '/'), Files.readAllBytes(each));
         }
-        List<Path> classPath = Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
+        List<Path> entries = Stream.of(classPath.split(File.pathSeparator, -1))
                 .filter(each -> !each.isEmpty())
                 .map(Path::of)
                 .toList();
         WeaveOptions options = new WeaveOptions(List.of(), List.of(), List.of(), true, true, false);
         WovenProject woven =
-                ProjectWeaver.weave(compiled, new ProjectInputs(folder, classes, classPath, List.of(), true, options));
+                ProjectWeaver.weave(compiled, new ProjectInputs(folder, classes, entries, List.of(), true, options));
         assertThat(woven.failures()).isEmpty();
         woven.report().classes().forEach(each -> problems.addAll(each.problems()));
         for (Map.Entry<String, byte[]> each : woven.rewritten().entrySet()) {
@@ -99,7 +105,7 @@ final class Program {
         if (way == Way.AGENT) {
             command.add("-javaagent:" + System.getProperty("reknit.libraries.agent"));
         }
-        command.addAll(List.of("-cp", classes + File.pathSeparator + CLASS_PATH, "com.acme." + main));
+        command.addAll(List.of("-cp", classes + File.pathSeparator + classPath, "com.acme." + main));
         command.addAll(List.of(arguments));
         Path out = folder.resolve("out.txt");
         Path err = folder.resolve("err.txt");

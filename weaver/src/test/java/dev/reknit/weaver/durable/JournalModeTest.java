@@ -36,7 +36,9 @@ class JournalModeTest {
     private static final DurableLoader LOADER = new DurableLoader(Modes.class, UnaryOperator.identity());
 
     @ParameterizedTest
-    @ValueSource(strings = {"Unreplayable", "Tokens", "MoreTokens", "Ruled", "StrictEffects", "Rebuilt", "Cached"})
+    @ValueSource(
+            strings = {"Unreplayable", "Tokens", "MoreTokens", "Ruled", "StrictEffects", "Rebuilt", "Cached", "Ordinary"
+            })
     void classThatNeedsNoReplay_logsEffects_withoutProblems(String name) throws Exception {
         assertThat(report(name).problems()).isEmpty();
         assertThat(report(name).durable().journalMode()).isEqualTo(JournalMode.EFFECTS);
@@ -50,8 +52,9 @@ class JournalModeTest {
         "BelowCalls, Modes$Calls",
         "Strict, onDivergence",
         "Clustered, Replicated",
-        "Unsaveable, '(files, lock, sorted)'",
-        "Indexed, '(index, last)'"
+        "Unsaveable, (links)",
+        "Rankings, (sorted)",
+        "Indexed, (index)"
     })
     void classThatNeedsReplay_logsCalls_withTheReason(String name, String reason) throws Exception {
         assertThat(report(name).durable().callsReason()).contains(reason);

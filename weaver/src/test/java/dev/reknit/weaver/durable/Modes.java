@@ -6,8 +6,10 @@ import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 import dev.reknit.OnDivergence;
 import dev.reknit.Replicated;
+import java.net.URL;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -93,10 +95,22 @@ final class Modes {
     }
 
     @Checkpointed
-    static class Unsaveable {
+    static class Ordinary {
         private final Object lock = new Object();
         private final Set<String> sorted = new TreeSet<>(Comparator.comparing(String::length));
         private final List<Path> files = new ArrayList<>();
+        private final Clock clock = Clock.systemUTC();
+        private transient long last;
+
+        @Journaled
+        void touch() {
+            last = clock.millis();
+        }
+    }
+
+    @Checkpointed
+    static class Unsaveable {
+        private final List<URL> links = new ArrayList<>();
         private final List<Integer> saved = Stream.of("").map(String::length).toList();
     }
 
@@ -109,21 +123,35 @@ final class Modes {
     static class MoreTokens extends Tokens {}
 
     @Checkpointed
+    static class Rankings {
+        private final List<Ranking> all = new ArrayList<>();
+    }
+
+    /** Recovery cannot create its comparator, which needs an argument. */
+    static class Ranking {
+        private final Set<Integer> sorted;
+
+        Ranking(int sign) {
+            sorted = new TreeSet<>(Comparator.comparing(each -> sign * each));
+        }
+    }
+
+    @Checkpointed
     static class Ruled {
-        private transient String last;
+        private final transient List<String> last = new ArrayList<>();
 
         void add(String name) {
-            last = name;
+            last.add(name);
         }
     }
 
     @Checkpointed
     static class Rebuilt {
-        private transient String last;
+        private final transient List<String> last = new ArrayList<>();
 
         @Journaled
         void add(String name) {
-            last = name;
+            last.add(name);
         }
 
         @AfterRecovery

@@ -121,6 +121,11 @@ public final class StateTypes {
             return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);
         }
         Serializer today = Serializers.of(type);
+        if (today instanceof CodecSerializer
+                && descriptor.kind() != Kind.CODEC
+                && CapturableTypes.hasLibraryState(type)) {
+            today = LibraryTypes.serializer(type); // It was saved before it had a codec.
+        }
         boolean isLibrary = today instanceof FormSerializer || today instanceof FieldsSerializer;
         return checked(isLibrary ? LibraryTypes.stored(today, descriptor) : today, descriptor);
     }

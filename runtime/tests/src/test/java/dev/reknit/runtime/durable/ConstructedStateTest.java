@@ -148,14 +148,17 @@ class ConstructedStateTest {
     @Test
     void finalFieldsWithOtherValuesThanWereSaved_areTold() {
         World world = new World(disk);
-        new Ticket(1, "A").punch();
+        Ticket first = new Ticket(1, "A");
+        first.punch();
         world.crash(disk, 0);
 
         try (World next = new World(disk)) {
-            assertThat(new Ticket(2, "A").note.count).isEqualTo(1);
+            Ticket second = new Ticket(2, "A");
+            assertThat(second.note.count).isEqualTo(1);
+            assertThat(second.id).isEqualTo(first.id);
             assertThat(next.value(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "fields"))
-                    .contains("Ticket.id", "Ticket.seat")
-                    .doesNotContain("Ticket.hall");
+                    .contains("Ticket.seat")
+                    .doesNotContain("Ticket.id", "Ticket.hall");
         }
     }
 
