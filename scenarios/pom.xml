@@ -22,6 +22,7 @@
         <module>by-aspectj-agent</module>
         <module>console</module>
         <module>languages</module>
+        <module>libraries</module>
         <module>manual</module>
         <module>programs</module>
         <module>releases</module>

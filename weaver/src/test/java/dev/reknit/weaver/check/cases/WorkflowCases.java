@@ -8,6 +8,7 @@ import dev.reknit.Step;
 import dev.reknit.Workflow;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
@@ -122,9 +123,9 @@ final class WorkflowCases {
         }
 
         @Step
-        @Expect("error: @Step: the result is a java.nio.file.Path, which has no StateCodec, so it cannot be saved;"
+        @Expect("error: @Step: the result is a java.net.URL, which has no StateCodec, so it cannot be saved;"
                 + " use data, such as an id, a record or a list")
-        Path path() {
+        URL link() {
             return null;
         }
 
