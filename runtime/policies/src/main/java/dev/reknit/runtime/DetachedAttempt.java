@@ -23,7 +23,10 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     private boolean stopped;
 
     /** Set by whoever comes first: the thread that runs it, or {@link #withdraw}. */
-    private final AtomicBoolean claimed = new AtomicBoolean();
+    private boolean claimed;
+
+    /** Whether the environment counts it as an attempt that has not ended. */
+    private boolean counted;
 
     /** Creates an attempt; it has not begun. */
     public DetachedAttempt(CapturedContext carried, CapturedContext.Task body) {
@@ -34,7 +37,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
 
     /** Starts the attempt as soon as a thread is available. The caller must limit how many it starts. */
     public void start() {
-        environment.strayAttempts().incrementAndGet();
+        count();
         boolean ignored = DetachedThreads.POOL.execute(this);
     }
 
@@ -46,7 +49,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
      *     is then withdrawn
      */
     public void start(@Nullable Executor executor) {
-        environment.strayAttempts().incrementAndGet();
+        count();
         Thread starter = Thread.currentThread();
         AtomicBoolean handedOver = new AtomicBoolean();
         try {
@@ -66,20 +69,40 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     }
 
     /**
-     * Fails a started attempt that is still waiting for a thread.
+     * Fails the attempt unless a thread has begun to run it.
      *
-     * @return whether it was waiting, and so will never run
+     * @return whether it has failed it, so that it will never run
      */
     public boolean withdraw() {
-        if (claimed.getAndSet(true)) {
+        if (!claim()) {
             return false;
         }
         neverRan();
         return true;
     }
 
+    private synchronized boolean claim() {
+        boolean first = !claimed;
+        claimed = true;
+        return first;
+    }
+
+    private synchronized void count() {
+        if (!claimed && !counted) {
+            counted = true;
+            environment.strayAttempts().incrementAndGet();
+        }
+    }
+
+    private synchronized void uncount() {
+        if (counted) {
+            counted = false;
+            environment.strayAttempts().decrementAndGet();
+        }
+    }
+
     private void neverRan() {
-        environment.strayAttempts().decrementAndGet();
+        uncount();
         completeExceptionally(new InterruptedException("abandoned before it began"));
     }
 
@@ -89,22 +112,22 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
      * @hidden Internal; not part of the API.
      */
     public void runHere() {
-        environment.strayAttempts().incrementAndGet();
+        count();
         run();
     }
 
     /** Starts the attempt if a thread is available now; otherwise fails it. */
     public void startNow() {
-        environment.strayAttempts().incrementAndGet();
+        count();
         if (!DetachedThreads.POOL.offer(this)) {
-            environment.strayAttempts().decrementAndGet();
+            uncount();
             completeExceptionally(new RejectedExecutionException("no thread is left for another attempt"));
         }
     }
 
     @Override
     public void run() {
-        if (claimed.getAndSet(true)) {
+        if (!claim()) {
             return;
         }
         synchronized (this) {
@@ -126,7 +149,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
             thread = null;
             boolean ignored = Thread.interrupted();
         }
-        environment.strayAttempts().decrementAndGet(); // whoever sees it complete must not find it here any more
+        uncount(); // whoever sees it complete must not find it here any more
         if (failure == null) {
             complete(value);
         } else {

@@ -29,7 +29,15 @@ final class DetachedRace implements StageRace.Attempts {
     @Nullable
     Object run() throws Throwable {
         long startNanos = run.environment().clock().nanoTime();
-        StageRace race = new StageRace(policy, run, start(), this).begun();
+        DetachedAttempt first = new DetachedAttempt(carried, body);
+        // The timer is set first, because in virtual time the attempt can move the clock.
+        StageRace race = new StageRace(policy, run, first, this).begun();
+        try {
+            start(first);
+        } catch (RuntimeException noThread) {
+            race.cancel(true);
+            throw noThread;
+        }
         try {
             Object value = race.get();
             if (run.classification().verdict(run.self(), value, null).isAnswer()) {
@@ -48,14 +56,13 @@ final class DetachedRace implements StageRace.Attempts {
     @Override
     public @Nullable CompletionStage<?> startRival() {
         try {
-            return start();
+            return start(new DetachedAttempt(carried, body));
         } catch (BulkheadException noThread) {
             return null;
         }
     }
 
-    private DetachedAttempt start() {
-        DetachedAttempt attempt = new DetachedAttempt(carried, body);
+    private DetachedAttempt start(DetachedAttempt attempt) {
         policy.threads().start(attempt);
         if (work != null) {
             work.add(attempt);

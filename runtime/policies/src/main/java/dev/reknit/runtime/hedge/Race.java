@@ -46,6 +46,7 @@ final class Race {
 
     @Nullable
     Object run() throws Throwable {
+        policy.threads().requireExecutor(); // Later, nobody would see the failure.
         Cancellable timer = run.environment().scheduler().schedule(policy.delayNanos(), this::startRival);
         Object value = null;
         Throwable failure = null;

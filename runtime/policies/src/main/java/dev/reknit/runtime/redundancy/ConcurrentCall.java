@@ -186,13 +186,6 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     void prepare(Choice choice, long limitNanos, CapturedContext.Task task, Consumer<@Nullable Throwable> then) {
         DetachedAttempt work = new DetachedAttempt(carried, task);
         CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
-        choice.begun();
-        try {
-            threads(choice).start(work);
-        } catch (RuntimeException noThread) {
-            work.completeExceptionally(noThread);
-            outcome.complete(noThread);
-        }
         Cancellable timer = environment.scheduler().schedule(limitNanos, () -> {
             outcome.complete(new TimeoutException(
                     plan.site() + ": " + choice.name() + " took longer than " + Nanos.text(limitNanos)
@@ -200,6 +193,13 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                     Duration.ofNanos(limitNanos)));
             threads(choice).abandon(work, true);
         });
+        choice.begun();
+        try {
+            threads(choice).start(work);
+        } catch (RuntimeException noThread) {
+            outcome.complete(noThread);
+            work.withdraw();
+        }
         work.whenComplete((none, failure) -> {
             choice.ended();
             timer.cancel();

@@ -67,6 +67,15 @@ public final class AttemptThreads {
     }
 
     /**
+     * Checks that the executor exists, for a call that may need it later.
+     *
+     * @throws RefusedCallException if it cannot be created
+     */
+    public void requireExecutor() {
+        Executor unused = executor();
+    }
+
+    /**
      * Starts an attempt.
      *
      * @throws BulkheadException if the share is used up, or the executor rejects the attempt
@@ -80,6 +89,10 @@ public final class AttemptThreads {
         }
         try {
             attempt.start(executor());
+        } catch (RefusedCallException misconfigured) {
+            // A hedge goes on without its second attempt, so the log must show the reason.
+            report(String.valueOf(misconfigured.getMessage()), misconfigured);
+            throw misconfigured;
         } catch (RejectedExecutionException full) {
             throw rejection("no thread is available for the attempt (" + full.getMessage()
                     + "); provide more threads, or limit the calls by @Bulkhead");
@@ -87,7 +100,7 @@ public final class AttemptThreads {
     }
 
     /**
-     * Stops waiting for a started attempt, which counts against the share until it ends.
+     * Stops waiting for an attempt, which counts against the share until it ends.
      *
      * @return false if the attempt was still waiting for a thread, and so never ran
      */
@@ -105,10 +118,14 @@ public final class AttemptThreads {
 
     private BulkheadException rejection(String reason) {
         BulkheadException rejection = new BulkheadException(site + ": " + reason);
+        report(reason, rejection);
+        return rejection;
+    }
+
+    private void report(String reason, RuntimeException rejection) {
         if (environment.wants(CallRejected.class)) {
             environment.publish(new CallRejected(site, "Bulkhead", reason), rejection);
         }
-        return rejection;
     }
 
     /** The container is asked each time, because it may have been restarted. */

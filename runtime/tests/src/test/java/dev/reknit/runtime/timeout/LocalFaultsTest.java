@@ -8,6 +8,7 @@ import dev.reknit.Bulkhead;
 import dev.reknit.BulkheadException;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Hedge;
+import dev.reknit.RefusedCallException;
 import dev.reknit.Timeout;
 import dev.reknit.TimeoutException;
 import dev.reknit.TimeoutMode;
@@ -28,6 +29,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -63,6 +65,9 @@ class LocalFaultsTest {
 
     @Hedge(delay = 100, mode = TimeoutMode.ABANDON, executor = Own.class)
     interface HedgedOnExecutor {}
+
+    @Hedge(executor = ExecutorService.class)
+    interface WithoutExecutor {}
 
     /** Does what the running test asks for. */
     static final class Own implements Executor {
@@ -159,6 +164,14 @@ class LocalFaultsTest {
         begun.acquire(12);
         release.complete("done");
         assertThat(calls).extracting(CompletableFuture::join).containsOnly("done");
+    }
+
+    @Test
+    void executorCannotBeCreated_callFailsWithTheReason() {
+        assertThatThrownBy(() -> Play.guarded(WithoutExecutor.class).call(Script.giving("never")))
+                .isInstanceOf(RefusedCallException.class)
+                .hasMessageContaining("ExecutorService on ")
+                .hasMessageEndingWith("or make it a bean");
     }
 
     @Test
