@@ -19,7 +19,7 @@ cd "$(dirname "$0")/.."
 
 if [ "${1:-}" = "--smoke" ]; then
     exec mvn -B -ntp verify -Dinvoker.skip -pl benchmarks -am \
-        -Dtest=BenchmarksSmokeTest -Dsurefire.failIfNoSpecifiedTests=false
+        -Dtest=BenchmarksSmokeTest -Dreknit.slow=true -Dsurefire.failIfNoSpecifiedTests=false
 fi
 page=()
 if [ $# -eq 0 ] || [ "$1" = "--state" ] || [ "$1" = "--store" ]; then

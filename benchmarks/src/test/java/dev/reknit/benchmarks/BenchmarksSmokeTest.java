@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
@@ -22,14 +23,17 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Runs every benchmark for a moment, in this process. No times are looked at. */
+/** Runs benchmarks for a moment, in this process, and ignores their times. Only the slow tier runs all of them. */
 @Tag("integration")
 class BenchmarksSmokeTest {
+    private static final String ASSERTED = "[.](succeeds|failsOnce)$|StateScopeBenchmark[.]nothing$";
+
     private static Collection<RunResult> results = List.of();
 
     @BeforeAll
     static void run() throws RunnerException {
         results = new Runner(new OptionsBuilder()
+                        .include(Boolean.getBoolean("reknit.slow") ? "." : ASSERTED)
                         .forks(0)
                         .warmupIterations(1)
                         .warmupTime(TimeValue.milliseconds(20))
@@ -125,6 +129,7 @@ class BenchmarksSmokeTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void programs_startWithEachAgent(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("startup.json");
 
@@ -134,6 +139,7 @@ class BenchmarksSmokeTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void durableObject_isCheckpointedAndRecovered(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("store-object.json");
 
@@ -143,6 +149,7 @@ class BenchmarksSmokeTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void transfers_areMadeByEachContender(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("transfer.json");
 

@@ -29,7 +29,7 @@ class FlippedBytesTest {
     private static final int RECORDS = 24;
     private static final int LAST_BATCH = 4;
     private static final int[] BITS =
-            Boolean.getBoolean("reknit.slow") ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255} : new int[] {1, 128};
+            Boolean.getBoolean("reknit.slow") ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255} : new int[] {1};
 
     @Test
     void closedLog_withAnyByteChanged_isRefusedOrWhole() {

@@ -90,7 +90,7 @@ class FirstCheckpointTest {
         CrashSuite suite = CrashSuite.of(Counting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
                 ? suite.seeds(0, 12).run()
-                : suite.seeds(0, 2).operations(5).secondCrashes(120).run();
+                : suite.seeds(0, 2).operations(11).secondCrashes(120).run();
         assertThat(report.operations()).isGreaterThan(30);
     }
 

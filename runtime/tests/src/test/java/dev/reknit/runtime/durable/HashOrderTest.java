@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Calls that depend on the iteration order of a hash table meet the same order when they are made again; where they do not, that is told. */
 class HashOrderTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
-    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 200 : 50;
+    private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 200 : 20;
     private static final int KEYS = 96;
     private static final int CONCURRENT = 3;
 

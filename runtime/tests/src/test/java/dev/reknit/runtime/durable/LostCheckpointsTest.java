@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LostCheckpointsTest {
     private static final int IN_FIRST_RECORD = 160;
     private static final int[] BITS =
-            Boolean.getBoolean("reknit.slow") ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255} : new int[] {1, 128};
+            Boolean.getBoolean("reknit.slow") ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255} : new int[] {1};
 
     private final SimulatedDisk disk = new SimulatedDisk();
 

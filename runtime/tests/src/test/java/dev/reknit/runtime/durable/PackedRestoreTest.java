@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups, restores and past states of compacted stores, checked against a model. */
 @Timeout(300)
+@Tag("integration")
 class PackedRestoreTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final Map<Backup, Map<Integer, List<Integer>>> made = new LinkedHashMap<>();

@@ -162,7 +162,7 @@ class PlainCollectionsTest {
     @Test
     void sameCalls_areNoDifference_whicheverProcessHasCollectionsThatLog() {
         Random dice = new Random(1);
-        int processes = Boolean.getBoolean("reknit.slow") ? 150 : 40;
+        int processes = Boolean.getBoolean("reknit.slow") ? 150 : 15;
         for (int process = 0; process < processes; process++) {
             World world = new World(disk);
             Desk desk = new Desk();

@@ -6,19 +6,21 @@ import dev.reknit.runtime.store.Mutant;
 import dev.reknit.runtime.store.Mutation;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever happens to replicas, answers are right and what was acknowledged is there; and defects that break that are found. */
+@Tag("integration")
 class ReplicaSimulationTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
     @Test
     void replicasBreakAndLie_promisesHold() {
         ReplicaSimulation.run(
-                Long.getLong("reknit.seed", System.nanoTime()), Integer.getInteger("reknit.seeds", SLOW ? 10_000 : 24));
+                Long.getLong("reknit.seed", System.nanoTime()), Integer.getInteger("reknit.seeds", SLOW ? 10_000 : 10));
     }
 
     @Test

@@ -33,11 +33,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls, atomic units, checkpoints, backups that crash, restarts and restores in random order; a twin of plain maps has each moment. */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class RestoreHistoriesTest {
     private static final int HISTORIES =
             Integer.getInteger("reknit.histories", Boolean.getBoolean("reknit.slow") ? 10_000 : 15);

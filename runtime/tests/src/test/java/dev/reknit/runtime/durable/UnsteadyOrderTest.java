@@ -28,6 +28,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A call that goes through a hash table whose order may be another in the next process is saved as values, and not run again. */
+@Tag("integration")
 class UnsteadyOrderTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> RUNS = ThreadLocal.withInitial(() -> 0);

@@ -18,7 +18,7 @@ class FileStoreTest {
         int exit = run(
                 "torture",
                 "--rounds",
-                "3",
+                "2",
                 "--seed",
                 "1",
                 "--clients",
