@@ -64,7 +64,7 @@
         <reknit.slow>false</reknit.slow>
         <!-- The seed of random tests. If it is empty, as with -Pslow, each run draws its own. -->
         <reknit.seed>1</reknit.seed>
-        <!-- The test JVMs of a module that most others wait for. Elsewhere, -T2 keeps two cores busy. -->
+        <!-- The test JVMs of a module that others wait for, or whose tests wait for servers. Elsewhere -T2 suffices. -->
         <test.jvms>2</test.jvms>
         <!-- Tests end before the second compiler or a concurrent collector pays. -Pslow uses both. -->
         <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.options>

@@ -3,12 +3,12 @@ package dev.reknit.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.LockedException;
 import dev.reknit.runtime.lock.Lease;
 import dev.reknit.samples.postgres.FaultProxy;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -52,13 +52,13 @@ abstract class NetworkFaults {
     }
 
     @Test
-    void silentServer_rejectsALockedCallWithinMaxWait() {
+    void silentServer_rejectsALockedCallAfterMaxWait() {
         try (Instance instance = new Instance(url, true)) {
             Instance.await(() -> instance.lock() > 0);
             network.setSilent(true);
-            long began = System.nanoTime();
-            assertThat(instance.lock()).isZero();
-            assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofMillis(3_500));
+            assertThatThrownBy(() -> Instance.LOCK.run(() -> {}))
+                    .isInstanceOf(LockedException.class)
+                    .hasMessageContainingAll("not free within 2s", "the lock store is unavailable");
             network.setDown(true);
         }
     }

@@ -52,10 +52,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs Guava's contract tests on the tracked collections and their views, outside and inside a checkpointed call. */
 class GuavaSuitesTest {
-    private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
-
     /** A suite with more tests is sampled, except in the slow build. The views of a tree have tens of thousands. */
-    private static final int MAX_TESTS = SLOW ? Integer.MAX_VALUE : 700;
+    private static final int MAX_TESTS = Boolean.getBoolean("reknit.slow") ? Integer.MAX_VALUE : 700;
 
     @ParameterizedTest
     @MethodSource({"lists", "queues", "sets", "maps"})
@@ -210,10 +208,7 @@ class GuavaSuitesTest {
     }
 
     private static TestSuite suite(String name, FeatureSpecificTestSuiteBuilder<?, ?> builder) {
-        boolean isSampled = !SLOW && name.startsWith("Tree"); // Building the suites of their views takes seconds.
-        return builder.named(name)
-                .withFeatures(isSampled ? CollectionSize.SEVERAL : CollectionSize.ANY)
-                .createTestSuite();
+        return builder.named(name).withFeatures(CollectionSize.ANY).createTestSuite();
     }
 
     private static TestSuite mapSuite(String name, MapTestSuiteBuilder<?, ?> builder) {
