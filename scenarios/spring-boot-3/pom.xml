@@ -141,6 +141,11 @@
             <artifactId>h2</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Has the agent built first. Its jar is on the class path of started applications only. -->
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -1,18 +1,17 @@
 package dev.reknit.testkit;
 
-import dev.reknit.BreakerState;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.circuitbreaker.CircuitBreakers;
 import dev.reknit.runtime.circuitbreaker.CircuitBreakers.Control;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
- * Forces the circuit breakers of a test, including those that do not exist before the first call.
+ * Sets the state of the circuit breakers of a test, including those that do not exist before the first call.
  *
  * <pre>{@code
  * @Test
@@ -26,9 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe.
  */
 public final class Breakers {
-    private static final Set<BreakerState> FORCED =
-            EnumSet.of(BreakerState.FORCED_OPEN, BreakerState.FORCED_CLOSED, BreakerState.DISABLED);
-
     private final Environment environment;
     private final Map<Selection, Chosen> chosen = new ConcurrentHashMap<>();
 
@@ -90,13 +86,15 @@ public final class Breakers {
         }
     }
 
+    /** Changes each breaker once, so that it can then leave the state by itself. */
+    private record Command(Consumer<Control> change, Set<String> changed) {}
+
     /** A selection of breakers. */
     public final class Chosen {
         private final Selection selection;
         private volatile boolean matched;
 
-        /** What they are brought into when they are met; {@link BreakerState#CLOSED} for what they are when made. */
-        private volatile BreakerState state = BreakerState.CLOSED;
+        private volatile Command command = new Command(any -> {}, ConcurrentHashMap.newKeySet());
 
         private Chosen(Selection selection) {
             this.selection = selection;
@@ -104,48 +102,46 @@ public final class Breakers {
 
         /** Rejects all calls until {@link #reset}. */
         public void forceOpen() {
-            force(BreakerState.FORCED_OPEN);
+            apply(Control::forceOpen);
         }
 
         /** Admits all calls until {@link #reset}, and still records their outcomes. */
         public void forceClosed() {
-            force(BreakerState.FORCED_CLOSED);
+            apply(Control::forceClosed);
         }
 
         /** Admits all calls and records nothing until {@link #reset}. */
         public void disable() {
-            force(BreakerState.DISABLED);
+            apply(Control::disable);
         }
 
-        /** Returns the breakers to normal operation. */
+        /** Opens the breakers as failures would. The delay begins now, or with the first call if there has been none. */
+        public void open() {
+            apply(Control::open);
+        }
+
+        /** Makes the breakers half-open, so that the next calls are trials. */
+        public void halfOpen() {
+            apply(Control::halfOpen);
+        }
+
+        /** Closes the breakers with an empty window, and ends any forced state. */
         public void reset() {
-            force(BreakerState.CLOSED);
+            apply(Control::reset);
         }
 
-        private void force(BreakerState next) {
-            state = next;
-            // Plans that there are already are made again, and so come by here.
+        private void apply(Consumer<Control> change) {
+            command = new Command(change, ConcurrentHashMap.newKeySet());
+            // Existing plans are made again, and so reach planned().
             environment.replan();
         }
 
         private void planned(PlanContext context) {
+            Command latest = command;
             for (Control each : selection.among(CircuitBreakers.of(environment), context)) {
                 matched = true;
-                if (each.state() != state) {
-                    bring(each);
-                }
-            }
-        }
-
-        private void bring(Control breaker) {
-            switch (state) {
-                case FORCED_OPEN -> breaker.forceOpen();
-                case FORCED_CLOSED -> breaker.forceClosed();
-                case DISABLED -> breaker.disable();
-                default -> {
-                    if (FORCED.contains(breaker.state())) {
-                        breaker.reset();
-                    }
+                if (latest.changed.add(each.name())) {
+                    latest.change.accept(each);
                 }
             }
         }

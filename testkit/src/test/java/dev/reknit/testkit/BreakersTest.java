@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
+import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Guard;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 @ReknitTest
@@ -22,6 +24,27 @@ class BreakersTest {
         breakers.of(BreakersTest.class, "own").forceOpen();
         assertThatThrownBy(() -> OWN.call(() -> "done")).isInstanceOf(CircuitBreakerOpenException.class);
         assertThat(NAMED.<String, RuntimeException>call(() -> "done")).isEqualTo("done");
+    }
+
+    @Test
+    void open_rejectsUntilTheDelayIsOver(Breakers breakers, VirtualTime time, Environment environment) {
+        breakers.named("shared").open();
+        assertThatThrownBy(() -> NAMED.call(() -> "done")).isInstanceOf(CircuitBreakerOpenException.class);
+
+        time.advance(Duration.ofSeconds(5));
+        assertThat(NAMED.<String, RuntimeException>call(() -> "trial")).isEqualTo("trial");
+        environment.replan();
+        assertThat(NAMED.<String, RuntimeException>call(() -> "closed")).isEqualTo("closed");
+    }
+
+    @Test
+    void halfOpen_opensAfterAFailedTrial_untilItIsReset(Breakers breakers) {
+        breakers.of(BreakersTest.class, "own").halfOpen();
+        assertThatThrownBy(() -> OWN.call(() -> Integer.parseInt("trial"))).isInstanceOf(NumberFormatException.class);
+        assertThatThrownBy(() -> OWN.call(() -> "done")).isInstanceOf(CircuitBreakerOpenException.class);
+
+        breakers.of(BreakersTest.class, "own").reset();
+        assertThat(OWN.<String, RuntimeException>call(() -> "done")).isEqualTo("done");
     }
 
     @Test

@@ -58,7 +58,7 @@ public final class Reknit {
         return Environment.current().metrics();
     }
 
-    /** Returns the circuit breakers. A breaker exists from the first call of its method. */
+    /** Returns the circuit breakers. Those of Spring beans exist from the start, and others from their first call. */
     public static CircuitBreakers circuitBreakers() {
         return CircuitBreakers.of(Environment.current());
     }
