@@ -24,6 +24,7 @@
         <module>languages</module>
         <module>libraries</module>
         <module>manual</module>
+        <module>migration</module>
         <module>programs</module>
         <module>releases</module>
         <module>remote</module>
