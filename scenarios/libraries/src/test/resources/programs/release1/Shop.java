@@ -31,6 +31,7 @@ public class Shop extends Base {
     private final String label = "shop-" + reference;
     private final Id id = Id.next();
     private final Header header = new Header(new Random().nextLong());
+    private final String code = code();
     private final int seed;
     private final int fee;
     private final Money limit;
@@ -52,13 +53,24 @@ public class Shop extends Base {
 
     private Shop(int fee, UUID given) {
         int drawn = ThreadLocalRandom.current().nextInt();
+        new ArrayList<Instant>().add(Instant.now());
         this.fee = fee;
         this.limit = Money.ofMajor(CurrencyUnit.EUR, fee);
         this.seed = drawn ^ given.hashCode();
     }
 
+    private static String code() {
+        byte[] bytes = new byte[8];
+        new Random().nextBytes(bytes);
+        StringBuilder code = new StringBuilder();
+        for (byte each : bytes) {
+            code.append(each);
+        }
+        return code.toString();
+    }
+
     private String ids() {
-        return List.of(reference, created, nanos, label, id, header.number, seed).toString();
+        return List.of(reference, created, nanos, label, id, header.number, seed, code).toString();
     }
 
     private String fee() {

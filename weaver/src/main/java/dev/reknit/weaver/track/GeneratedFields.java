@@ -109,6 +109,11 @@ final class GeneratedFields {
         /** The types of the results since the first generated one, which show the arguments of {@code this(…)} that are. */
         private final Set<Type> produced = new HashSet<>();
 
+        /** The variables that the method has declared, and those of them that the current statement reads as objects. */
+        private final Set<Integer> declared = new HashSet<>();
+
+        private final Set<Integer> receivers = new HashSet<>();
+        private boolean isNullCheck;
         private boolean generated;
         private boolean returnsGenerated;
         private int unconstructed;
@@ -122,8 +127,14 @@ final class GeneratedFields {
         public void visitVarInsn(int opcode, int local) {
             if (opcode < Opcodes.ISTORE) {
                 generated |= locals.contains(local) || parameters.contains(constructor + local);
-            } else if (take()) {
-                locals.add(local);
+                if (opcode == Opcodes.ALOAD && declared.contains(local)) {
+                    receivers.add(local);
+                }
+            } else {
+                declared.add(local);
+                if (take()) {
+                    locals.add(local);
+                }
             }
         }
 
@@ -144,6 +155,7 @@ final class GeneratedFields {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            isNullCheck = name.equals("requireNonNull") || name.equals("getClass");
             if (name.equals("<init>") && unconstructed == 0) {
                 if (take() && owner.equals(type.name())) {
                     addParameters(descriptor);
@@ -155,7 +167,8 @@ final class GeneratedFields {
                     produced.add(name.equals("<init>") ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
                 }
             } else if (!owner.startsWith("kotlin/jvm/internal/")) { // Its null checks stand within expressions.
-                generated = false;
+                generated |= RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
+                endStatement();
             }
         }
 
@@ -175,11 +188,27 @@ final class GeneratedFields {
                 returnsGenerated |= take();
             } else if (opcode == Opcodes.ATHROW) {
                 generated = false;
+            } else if (opcode == Opcodes.POP || opcode == Opcodes.POP2
+                    ? !isNullCheck
+                    : opcode >= Opcodes.IASTORE
+                            && opcode <= Opcodes.SASTORE
+                            && opcode != Opcodes.AASTORE
+                            && !receivers.isEmpty()) {
+                endStatement();
             }
+        }
+
+        /** A statement without a result may have put the value into a builder or an array. */
+        private void endStatement() {
+            if (generated) {
+                locals.addAll(receivers);
+            }
+            boolean unused = take();
         }
 
         private boolean take() {
             boolean was = generated;
+            receivers.clear();
             generated = false;
             return was;
         }

@@ -27,7 +27,7 @@ public final class ConstructorValues {
     /** Followed by the name of a field: the static method that evaluates its initializer. */
     private static final String INITIAL = "reknit$initial$";
 
-    static final String NAME = "dev.reknit.ConstructorValue";
+    static final String NAME = "dev.reknit.runtime.encoding.ConstructorValues";
 
     private static final Shape SHAPE =
             Shape.parse(NAME + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I");

@@ -116,6 +116,14 @@ final class Libraries {
                 && (isLibrary(type) || isLibrary(field.getDeclaringClass()));
     }
 
+    /** In a durable object, barriers see every use of a library object, so a call need not copy it when it begins. */
+    static boolean isCopiedOnUse(Object object, @Nullable CommitListener owner) {
+        return owner != null
+                && owner.restoresArguments()
+                && !owner.isReplicated()
+                && hasLibraryState(object.getClass());
+    }
+
     /** Returns the enclosing instance of an inner object; null if it has none. */
     static @Nullable Object outerOf(Object inner) {
         try {

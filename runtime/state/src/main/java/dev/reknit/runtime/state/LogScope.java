@@ -277,20 +277,11 @@ final class LogScope extends Scope {
         Set<Object> known = copied;
         if (known != null && known.contains(object)) {
             log.interim().metAgain(object);
-        } else if (opening ? !isCopiedOnUse(object) : !(object instanceof Iterator)) {
+        } else if (opening ? !Libraries.isCopiedOnUse(object, listener()) : !(object instanceof Iterator)) {
             Capture capture = capture(Objects.requireNonNull(plan));
             capture.root(object);
             finish(capture);
         }
-    }
-
-    /** In a durable object, barriers see every use of a library object, so a call that does not use it copies nothing. */
-    private boolean isCopiedOnUse(Object object) {
-        CommitListener owner = listener();
-        return owner != null
-                && owner.restoresArguments()
-                && !owner.isReplicated()
-                && Libraries.hasLibraryState(object.getClass());
     }
 
     /** Whether the scope around has copied all that was copied at one time. */
