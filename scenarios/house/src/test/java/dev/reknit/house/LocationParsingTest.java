@@ -42,6 +42,7 @@ class LocationParsingTest {
             FileNames Path.of URI.create
             FileNames Path.of text
             JdbcFolderView new File row
+            PlatformValues Path::of
             Values File::new
             Values URI::create
             """;
