@@ -13,6 +13,8 @@ import dev.reknit.runtime.repeat.DoubtfulFailures;
 import dev.reknit.runtime.repeat.FirstAttempts;
 import dev.reknit.runtime.repeat.FirstAttempts.Effect;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -204,7 +206,12 @@ final class Repeats {
         ReachedCode own = target == null
                 ? ReachedCode.of(method, Repeats::declared)
                 : ReachedCode.of(target, method, Repeats::declared);
-        return own.with(run.method() instanceof GuardedLambda ? new Object[0] : run.arguments(), Repeats::declared);
+        List<@Nullable Object> objects = new ArrayList<>();
+        objects.add(target == null ? run.self() : target);
+        if (!(run.method() instanceof GuardedLambda)) {
+            Collections.addAll(objects, run.arguments());
+        }
+        return own.with(objects, Repeats::declared);
     }
 
     /** Returns the object that has the code of the call; null if the guarded method has it. */

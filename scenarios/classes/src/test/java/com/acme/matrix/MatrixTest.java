@@ -319,4 +319,12 @@ class MatrixTest {
         assertThat(new Classified().read(body)).isEqualTo("value");
         assertThat(attempts).hasValue(3);
     }
+
+    @Test
+    void callAroundANonIdempotentOne_isRetriedUntilThatHasStarted() throws Exception {
+        Callable<String> body = () -> attempts.incrementAndGet() < 2 ? "busy" : Classified.write(() -> "bu") + "sy";
+        assertThat(new Classified().read(body)).isEqualTo("busy");
+        assertThat(new Classified().read(body)).isEqualTo("busy");
+        assertThat(attempts).hasValue(3);
+    }
 }

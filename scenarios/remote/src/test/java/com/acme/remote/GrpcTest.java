@@ -11,9 +11,12 @@ import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.runtime.classify.GrpcFailures;
+import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -33,6 +36,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -155,6 +161,36 @@ class GrpcTest {
         pushback = value;
         assertThatThrownBy(new Client(List.of(stub(server.getPort())))::get).isInstanceOf(StatusRuntimeException.class);
         assertThat(requests).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"context deadline", "call deadline", "cancelled"})
+    void callThatWasNotSent_isNotRetriedNorCounted(String reason, RecordedEvents events) throws Exception {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        Deadline past = Deadline.after(-1, TimeUnit.SECONDS);
+        try (Context.CancellableContext context = reason.startsWith("context")
+                ? Context.current().withDeadline(past, timer)
+                : Context.current().withCancellation()) {
+            if (reason.equals("cancelled")) {
+                context.cancel(null);
+            }
+            options = reason.startsWith("call") ? CallOptions.DEFAULT.withDeadline(past) : options;
+            Client client = new Client(List.of(stub(server.getPort()), stub(server.getPort())));
+            for (int i = 0; i < 10; i++) {
+                Throwable failure = catchThrowable(() -> context.call(client::get));
+                assertThat(failure).isInstanceOf(StatusRuntimeException.class);
+                assertThat(new GrpcFailures().isLocal(failure))
+                        .as("%s", failure)
+                        .isTrue();
+                assertThatThrownBy(() -> context.call(client.orders::get)).isInstanceOf(StatusRuntimeException.class);
+            }
+            assertThat(events.codes()).isEmpty();
+            assertThat(requests).hasValue(0);
+            options = CallOptions.DEFAULT;
+            assertThat(client.get()).isEqualTo("ok");
+        } finally {
+            timer.shutdownNow();
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.Classify;
+import dev.reknit.Idempotent;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Strategy;
@@ -77,6 +78,16 @@ class RealTimeTest {
         HttpResponse<String> classified(HttpResponse<String> response) {
             return response;
         }
+
+        @Retry
+        String enclosing() {
+            return charge();
+        }
+
+        @Idempotent(false)
+        String charge() {
+            return "paid";
+        }
     }
 
     static final class Client implements Api, AutoCloseable {
@@ -134,6 +145,11 @@ class RealTimeTest {
             assertThat(bytesPerCall(() -> service.classified(response))).isZero();
             assertThat(bytesPerCall(() -> guard.call(body))).isZero();
         }
+    }
+
+    @Test
+    void marks_allocateNothing() {
+        assertThat(bytesPerCall(new Service(List.of())::enclosing)).isZero();
     }
 
     @Test

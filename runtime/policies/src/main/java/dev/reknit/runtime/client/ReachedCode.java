@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Immutable.
  *
  * @param idempotency what the code shows about its requests
- * @param callbacks the abstract methods that it calls, whose code an argument may {@linkplain #with supply}
+ * @param callbacks the abstract and overridable methods that it calls, whose code an object may {@linkplain #with supply}
  * @param staticFields the static fields that it reads, where clients may be
  * @param configuresClient whether it sets how a client follows redirects
  */
@@ -53,19 +53,23 @@ public record ReachedCode(
     private static final Pattern FUNCTION = Pattern.compile(
             "java\\.util\\.function\\.\\w+|java\\.util\\.concurrent\\.Callable|java\\.lang\\.Runnable|kotlin\\.jvm\\.functions\\.\\w+");
 
-    private static final ClassValue<Map<Object, Object>> KNOWN = new ClassValue<>() {
+    private static final ClassValue<Known> KNOWN = new ClassValue<>() {
         @Override
-        protected Map<Object, Object> computeValue(Class<?> type) {
-            return new ConcurrentHashMap<>();
+        protected Known computeValue(Class<?> type) {
+            return new Known(new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
         }
     };
+
+    /** The results for one class: of the methods that it declares, and of those that its objects implement. */
+    private record Known(
+            Map<Method, ReachedCode> declared, Map<Method, ReachedCode> implemented, Map<Method, String> elsewhere) {}
 
     /** Looks up the {@code @Idempotent} value of a method; null if it has none. */
     public interface Declarations extends Function<Method, @Nullable Boolean> {}
 
     /** Examines the code of a method. */
     public static ReachedCode of(Method method, Declarations declarations) {
-        return (ReachedCode) KNOWN.get(method.getDeclaringClass()).computeIfAbsent(method, any -> {
+        return KNOWN.get(method.getDeclaringClass()).declared.computeIfAbsent(method, any -> {
             Walk walk = new Walk(method.getDeclaringClass(), declarations);
             walk.begin(method);
             return walk.finish();
@@ -78,18 +82,15 @@ public record ReachedCode(
         if (Proxy.isProxyClass(type)) {
             return UNKNOWN;
         }
-        if (type.isHidden() && Modifier.isAbstract(method.getModifiers())) {
-            return (ReachedCode) KNOWN.get(type).computeIfAbsent("lambda", any -> ofLambda(type, declarations));
-        }
-        try {
-            Class<?> written = type;
-            while (written.getName().contains("$$") && !written.isHidden() && written.getSuperclass() != null) {
-                written = written.getSuperclass(); // a container's proxy
+        return KNOWN.get(type).implemented.computeIfAbsent(method, any -> {
+            try {
+                return type.isHidden() && isAbstract(method)
+                        ? ofLambda(type, declarations)
+                        : of(resolve(type, method.getName(), descriptor(method)), declarations);
+            } catch (NoSuchMethodException | LinkageError unreadable) {
+                return UNKNOWN;
             }
-            return of(written.getMethod(method.getName(), method.getParameterTypes()), declarations);
-        } catch (NoSuchMethodException | LinkageError unreadable) {
-            return UNKNOWN;
-        }
+        });
     }
 
     /**
@@ -121,19 +122,26 @@ public record ReachedCode(
         }
     }
 
-    /** Adds the code of the arguments that implement the callbacks. Any other callback may send any request. */
-    public ReachedCode with(@Nullable Object[] arguments, Declarations declarations) {
+    /**
+     * Adds the code by which some objects implement the callbacks. An abstract one that none of them implements may send
+     * any request.
+     */
+    public ReachedCode with(List<@Nullable Object> objects, Declarations declarations) {
         ReachedCode all = this;
         for (Method callback : callbacks) {
-            List<ReachedCode> given = Arrays.stream(arguments)
+            List<ReachedCode> given = objects.stream()
                     .filter(callback.getDeclaringClass()::isInstance)
-                    .map(each -> of(each, callback, declarations).with(new Object[0], declarations))
+                    .map(each -> of(each, callback, declarations).with(List.of(), declarations))
                     .toList();
-            for (ReachedCode each : given.isEmpty() ? List.of(UNKNOWN) : given) {
+            for (ReachedCode each : given.isEmpty() && isAbstract(callback) ? List.of(UNKNOWN) : given) {
                 all = all.join(each, all.idempotency.and(each.idempotency));
             }
         }
         return all;
+    }
+
+    private static boolean isAbstract(Method method) {
+        return Modifier.isAbstract(method.getModifiers());
     }
 
     private ReachedCode join(ReachedCode other, Idempotency joint) {
@@ -156,13 +164,30 @@ public record ReachedCode(
      * @return the name of the called method; empty if there is none
      */
     public static String nonIdempotentElsewhere(Method method, boolean lazy, Declarations declarations) {
-        return (String) KNOWN.get(method.getDeclaringClass()).computeIfAbsent(List.of(method), any -> {
+        return KNOWN.get(method.getDeclaringClass()).elsewhere.computeIfAbsent(method, any -> {
             Walk walk = new Walk(method.getDeclaringClass(), declarations);
             walk.begin(method);
             walk.keepOtherThreads(method.getName(), lazy);
             walk.visitAll();
             return walk.nonIdempotent;
         });
+    }
+
+    /** Finds the method that a class declares or inherits, passing over the proxies of containers. */
+    private static Method resolve(Class<?> type, String name, String descriptor) throws NoSuchMethodException {
+        return Stream.concat(
+                        Stream.<Class<?>>iterate(type, each -> each != null, Class::getSuperclass)
+                                .filter(each -> !each.getName().matches(".*\\$\\$(?!anon).*"))
+                                .flatMap(each -> Stream.of(each.getDeclaredMethods())),
+                        Stream.of(type.getMethods()))
+                .filter(each -> each.getName().equals(name) && descriptor(each).equals(descriptor))
+                .findFirst()
+                .orElseThrow(NoSuchMethodException::new);
+    }
+
+    private static String descriptor(Method method) {
+        return MethodType.methodType(method.getReturnType(), method.getParameterTypes())
+                .toMethodDescriptorString();
     }
 
     /** A breadth-first walk through the application's methods. */
@@ -225,6 +250,7 @@ public record ReachedCode(
             visitAll();
             // A callback in a field is not the one in the arguments.
             boolean held = callbacks.stream()
+                    .filter(ReachedCode::isAbstract)
                     .map(each -> each.getDeclaringClass().descriptorString())
                     .anyMatch(type -> ofLibraries.stream()
                             .anyMatch(each -> each.descriptor().equals(type)));
@@ -256,7 +282,7 @@ public record ReachedCode(
             } else if (use.name().equals("<init>")) {
                 enter(owner, each -> isAnonymous(use) || each.equals(use.name() + use.descriptor()));
             } else {
-                call(resolve(owner, use), use);
+                call(resolve(owner, use.name(), use.descriptor()), use);
             }
         }
 
@@ -266,7 +292,7 @@ public record ReachedCode(
             if (declared != null) {
                 found = found.and(declared ? Idempotency.IDEMPOTENT : Idempotency.NOT_IDEMPOTENT);
                 nonIdempotent = declared ? nonIdempotent : owner.getName() + "." + method.getName();
-            } else if (Modifier.isAbstract(method.getModifiers())
+            } else if (isAbstract(method)
                     && (application.contain(owner.getName())
                             || FUNCTION.matcher(owner.getName()).matches())) {
                 Idempotency annotated = RequestMethods.ofAnnotations(method);
@@ -277,6 +303,9 @@ public record ReachedCode(
             } else if (!application.contain(owner.getName())) {
                 ofLibraries.add(new Use(Kind.CALL, owner.getName(), use.name(), use.descriptor(), ""));
             } else {
+                if (isOverridable(method)) {
+                    callbacks.add(method);
+                }
                 String own = use.name() + use.descriptor();
                 enter(owner, each -> each.equals(own) || each.startsWith(use.name() + "_aroundBody"));
             }
@@ -295,15 +324,10 @@ public record ReachedCode(
             }
         }
 
-        private static Method resolve(Class<?> owner, Use use) throws NoSuchMethodException {
-            return Stream.concat(
-                            Stream.<Class<?>>iterate(owner, each -> each != null, Class::getSuperclass)
-                                    .flatMap(each -> Stream.of(each.getDeclaredMethods())),
-                            Stream.of(owner.getMethods()))
-                    .filter(each -> each.getName().equals(use.name())
-                            && descriptor(each).equals(use.descriptor()))
-                    .findFirst()
-                    .orElseThrow(NoSuchMethodException::new);
+        private static boolean isOverridable(Method method) {
+            return (method.getModifiers() & (Modifier.STATIC | Modifier.PRIVATE | Modifier.FINAL)) == 0
+                    && !Modifier.isFinal(method.getDeclaringClass().getModifiers())
+                    && !method.isSynthetic();
         }
 
         private static boolean isAnonymous(Use use) {
@@ -313,11 +337,6 @@ public record ReachedCode(
         private static boolean isOfRuntime(Class<?> type) {
             return type.getName().startsWith("dev.reknit.")
                     && type.getProtectionDomain() == ReachedCode.class.getProtectionDomain();
-        }
-
-        private static String descriptor(Method method) {
-            return MethodType.methodType(method.getReturnType(), method.getParameterTypes())
-                    .toMethodDescriptorString();
         }
     }
 }

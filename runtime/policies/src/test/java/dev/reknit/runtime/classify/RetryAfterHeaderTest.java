@@ -17,6 +17,7 @@ class RetryAfterHeaderTest {
                 "Tuesday, 01-Jan-30 00:00:20 GMT|''|20",
                 "Tue Jan  1 00:00:20 2030|''|20",
                 "Tue, 01 Jan 2030 01:00:20 GMT|Tue, 01 Jan 2030 01:00:00 GMT|20",
+                "Sunday, 06-Nov-94 08:49:37 GMT|Sun, 06 Nov 1994 08:49:17 GMT|20",
                 "99999999999999999999|''|9223372036854775807",
                 "-5|''|0",
                 "soon|''|0",
