@@ -566,14 +566,16 @@ public final class Run {
 
     /**
      * Cancelling a plain future that nothing listens to does not stop its work, but hides its value and its end. If
-     * the value needs to be closed or a permit released, the policies therefore get a copy to cancel.
+     * the value needs to be closed or a permit released, the policies therefore get a copy to cancel. Feign's
+     * future drops the response in the same way.
      */
     private @Nullable Object keepingLateValue(@Nullable Object result) {
         UnfinishedWork work = unfinishedWork;
         if (result instanceof CompletableFuture<?> future
-                && (way.hasCloseableValues() || (work != null && !future.isDone()))
-                && future.getClass() == CompletableFuture.class
-                && future.getNumberOfDependents() == 0) {
+                && (future.getClass().getName().startsWith("feign.")
+                        || ((way.hasCloseableValues() || (work != null && !future.isDone()))
+                                && future.getClass() == CompletableFuture.class
+                                && future.getNumberOfDependents() == 0))) {
             var unused = future.thenAccept(this::track);
             if (work != null) {
                 work.add(future);
