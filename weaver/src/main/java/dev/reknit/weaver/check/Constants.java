@@ -1,10 +1,11 @@
 package dev.reknit.weaver.check;
 
-import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses;
 import dev.reknit.weaver.model.FieldModel;
+import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,9 +35,13 @@ final class Constants {
 
     static void check(Subject durable, StateTypes types, Problems problems) {
         Set<String> names = new TreeSet<>(types.declared());
-        names.addAll(types.enums()); names.removeIf(CallGraph.ofLibraries(durable.type()));
+        names.addAll(types.enums());
+        names.removeIf(CallGraph.ofLibraries(durable.type()));
         for (String each : names) {
-            durable.index().find(each).ifPresent(type -> new Constants(durable, type).check(problems));
+            durable.index()
+                    .find(each)
+                    .filter(type -> !SerialForms.isOfLibrary(type, durable.type(), durable.index()))
+                    .ifPresent(type -> new Constants(durable, type).check(problems));
         }
     }
 

@@ -5,7 +5,6 @@ import dev.reknit.JournalMode;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.model.AnnotationValues;
-import dev.reknit.weaver.model.CallGraph;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.Marks;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -151,13 +149,10 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             return "journaled methods fill transient fields (" + String.join(", ", filled)
                     + "); rebuild them in an @AfterRecovery method, or set journal = EFFECTS if they may be lost";
         }
-        Predicate<String> isLibrary = CallGraph.ofLibraries(durable.type());
+
         for (ClassModel each : state) {
             boolean isConstructed = durable.types().is(durable.type().name(), each.name());
-            boolean byForm = !isConstructed
-                    && durable.index().withSuperclasses(each).stream()
-                            .anyMatch(level ->
-                                    isLibrary.test(level.name()) && SerialForms.isDefined(level, durable.index()));
+            boolean byForm = !isConstructed && SerialForms.isOfLibrary(each, durable.type(), durable.index());
             Set<String> fields = byForm ? Set.of() : UnsaveableState.fieldsOf(each, isConstructed, durable.index());
             // A codec may save the field, or the class around it.
             if (!fields.isEmpty()

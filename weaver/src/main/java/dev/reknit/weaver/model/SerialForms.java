@@ -1,8 +1,17 @@
 package dev.reknit.weaver.model;
 
+import java.util.function.Predicate;
+
 /** Recognizes the classes that define a serialized form of their own, through which the runtime saves a library's. */
 public final class SerialForms {
     private SerialForms() {}
+
+    /** Returns whether a class in the state of a durable class has the serialized form of a library. */
+    public static boolean isOfLibrary(ClassModel type, ClassModel durable, ClassIndex index) {
+        Predicate<String> isLibrary = CallGraph.ofLibraries(durable);
+        return index.withSuperclasses(type).stream()
+                .anyMatch(each -> isLibrary.test(each.name()) && isDefined(each, index));
+    }
 
     /** Returns whether a class declares or inherits one. */
     public static boolean isDefined(ClassModel type, ClassIndex index) {
