@@ -71,7 +71,21 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 && Application.of(type.name()).has(part.name())
                 && unreachable.test(part.name())
                 && index.annotation(part, "Ldev/reknit/Checkpointed;").isEmpty()
-                && index.services(StateCodec.class.getName()).isEmpty();
+                && index.services(StateCodec.class.getName()).isEmpty()
+                && !mayHoldBeans();
+    }
+
+    /** Only the runtime knows whether a constructor's argument in a final field is a bean, and so is not saved. */
+    private boolean mayHoldBeans() {
+        return index.find("org/springframework/beans/factory/BeanFactory").isPresent()
+                && type.methods().stream()
+                        .flatMap(each -> each.writes().stream())
+                        .anyMatch(write -> write.isGiven()
+                                && type.field(write.field())
+                                        .filter(each -> each.isFinal()
+                                                && each.descriptor().startsWith("L")
+                                                && !each.descriptor().startsWith("Ljava/"))
+                                        .isPresent());
     }
 
     private static String whatWasDone(ClassModel part) {

@@ -60,6 +60,10 @@ final class LibraryTypes {
             if (refusal != null) {
                 return refused(type, refusal);
             }
+            boolean isUnnamed = type.isAnonymousClass() || type.isLocalClass();
+            if (isUnnamed && !(CapturableTypes.isLibrary(type) && SerialClass.definesForm(type))) {
+                return refused(type, "which is a local or anonymous class, whose name is not stable");
+            }
             if (SerialClass.definesForm(type) && !isAnyOf(type, INEXACT_FORM)) {
                 return new FormSerializer(
                         type,
