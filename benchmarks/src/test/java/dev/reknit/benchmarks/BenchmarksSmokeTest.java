@@ -118,7 +118,7 @@ class BenchmarksSmokeTest {
                 .filteredOn(each -> each.getParams().getBenchmark().endsWith("StateScopeBenchmark.nothing"))
                 .filteredOn(each -> "Reknit".equals(each.getParams().getParam("by")))
                 .singleElement()
-                .satisfies(each -> assertThat(bytes(each)).isLessThan(1));
+                .satisfies(each -> assertThat(leastBytes(each)).isLessThan(1));
     }
 
     @Test
