@@ -2,6 +2,7 @@ package dev.reknit.runtime;
 
 import dev.reknit.Idempotent;
 import dev.reknit.RefusedCallException;
+import dev.reknit.TimeoutException;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.client.FirstConnection;
 import dev.reknit.runtime.client.Idempotency;
@@ -123,7 +124,7 @@ final class Repeats {
             return false;
         }
         Objection objection = ownObjection(condition, callee, outcome);
-        objection = objection != null ? objection : innerObjection(condition);
+        objection = objection != null ? objection : innerObjection(condition, outcome);
         if (objection != null) {
             run.publish(RuntimeCode.REPEAT_WITHHELD.with(run.method().site(), objection.reason, objection.fix));
         }
@@ -131,7 +132,8 @@ final class Repeats {
     }
 
     private @Nullable Objection ownObjection(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {
-        if (classification.isDeclaredIdempotent() && !forbids(callee)) {
+        boolean byDefault = classification == Classification.DEFAULT && condition != Repeat.IF_DECLARED_IDEMPOTENT;
+        if ((byDefault || classification.isDeclaredIdempotent()) && !forbids(callee)) {
             return null;
         }
         if (condition == Repeat.ALWAYS) {
@@ -154,12 +156,15 @@ final class Repeats {
                 DECLARE);
     }
 
-    private @Nullable Objection innerObjection(Repeat condition) {
+    private @Nullable Objection innerObjection(Repeat condition, @Nullable Object outcome) {
         if (!encloses) {
             return null;
         }
         String inner = marks.executed();
-        if (inner == null && condition != Repeat.ALWAYS && run.method() instanceof GuardedMethod method) {
+        if (inner == null
+                && condition != Repeat.ALWAYS
+                && run.method() instanceof GuardedMethod method
+                && mayHaveWorkElsewhere(method, outcome)) {
             boolean lazy = method.deferred() != null && !(method.deferred() instanceof SuspendFunction);
             inner = ReachedCode.nonIdempotentElsewhere(method.method(), lazy, Repeats::declared);
         }
@@ -168,6 +173,23 @@ final class Repeats {
                 : new Objection(
                         "it calls " + inner + ", which is not known to be idempotent",
                         "move that call out of the method, or " + DECLARE);
+    }
+
+    /** Spares a process without non-idempotent calls the reading of class files, unless its first may be about to start. */
+    private static boolean mayHaveWorkElsewhere(GuardedMethod method, @Nullable Object outcome) {
+        if (AttemptMark.isUsed()
+                || method.returnsLater()
+                || !(outcome instanceof Throwable failure)
+                || FailureMatcher.isCausedBy(failure, TimeoutException.class)
+                || FailureMatcher.isCausedBy(failure, java.util.concurrent.TimeoutException.class)) {
+            return true;
+        }
+        for (Method each : method.method().getDeclaringClass().getDeclaredMethods()) {
+            if (each.getName().startsWith("lambda$" + method.name() + "$")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean provesNotSent(Throwable failure, @Nullable Object callee) {
