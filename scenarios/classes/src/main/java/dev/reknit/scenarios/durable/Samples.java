@@ -4,6 +4,10 @@ import java.io.File;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Time;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,6 +164,9 @@ public final class Samples {
                 URI.create("mailto:a@b"),
                 URI.create("../a;b=c"));
         add("File", new File(""), new File("/"), new File("a//b/../\u00fc "));
+        add("Path", Path.of(""), Path.of("/"), Path.of("a//b/../c "));
+        add("Charset", StandardCharsets.UTF_8, StandardCharsets.ISO_8859_1);
+        add("java.sql", new java.sql.Date(-1), new Time(1), Timestamp.valueOf("1969-12-31 23:59:59.123456789"));
         List<Object> locales = new ArrayList<>(List.of(Locale.GERMANY, Locale.TRADITIONAL_CHINESE));
         locales.add(Locale.ROOT);
         locales.add(new Locale("no", "NO", "NY"));
