@@ -10,6 +10,7 @@ import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.workflow.Delivery;
 import dev.reknit.workflow.MessageSuite;
 import dev.reknit.workflow.OperationSuite;
 import dev.reknit.workflow.RecipeSuite;
@@ -18,8 +19,11 @@ import dev.reknit.workflow.SchedulingSuite;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.internal.Engines;
 import dev.reknit.workflow.internal.FencedException;
+import dev.reknit.workflow.internal.Operations;
+import dev.reknit.workflow.internal.RunReader;
 import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRun;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,6 +32,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -397,6 +402,76 @@ class PostgresWorkflowTest {
             assertThatThrownBy(() -> withoutKeys.history(run)).hasMessageContaining("encryption key first");
             sql.update("update reknit_step set number = 1");
             assertThatThrownBy(() -> store.history(run)).hasMessageContaining("does not fit");
+        }
+
+        private RunStore.Message message(String text) {
+            return new RunStore.Message(
+                    UUID.randomUUID(), "order", "a", "topic", 1, NEVER, text.getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Test
+        void message_isEncrypted() {
+            RunStore withoutKeys = store;
+            store = new JdbcRunStoreProvider().locate(url, new OneKey("first"));
+            closing.push(store::close);
+            StoredRun run = begin("a", RunState.WAITING);
+            store.inbox().send(message("secret"));
+
+            assertThat(store.inbox().next(run, "topic", 1, Set.of()).payload())
+                    .asString()
+                    .isEqualTo("secret");
+            assertThat(count("reknit_message where position('secret' in payload) > 0"))
+                    .isZero();
+            assertThatThrownBy(() -> withoutKeys.inbox().next(run, "topic", 1, Set.of()))
+                    .hasMessageContaining("encryption key first");
+        }
+
+        @Test
+        void messageWhoseAnswerIsLost_isAcceptedOnce() {
+            store.inbox().send(message("creates the table"));
+            for (int message = 1; message <= 2; message++) {
+                wire.cutAt(wire.messages() + message, true);
+                assertThat(store.inbox().send(message("m" + message))).isEqualTo(Delivery.ACCEPTED);
+                assertThat(count("reknit_message")).isEqualTo(1 + message);
+            }
+        }
+
+        @Test
+        void messageThatCommitsWhileItsRunIsExecuting_wakesItAfterTheRelease() {
+            StoredRun run = begin("a", RunState.RUNNING);
+            store.inbox().send(message("m"));
+            assertThat(store.inbox().wakeReceivers()).isFalse();
+            store.release(run, RunState.WAITING, NEVER, StoredRun.RECEIVING + "topic", null);
+            assertThat(store.claim(SERVED, 1, true)).isEmpty();
+
+            assertThat(store.inbox().wakeReceivers()).isTrue();
+            assertThat(store.claim(SERVED, 1, true)).hasSize(1);
+            assertThat(store.inbox().wakeReceivers()).isFalse();
+        }
+
+        @Test
+        void runOfADeadOwner_isShownAsStranded() {
+            begin("a", RunState.RUNNING);
+            Operations operator = new Operations(store);
+            assertThat(store.index().find("order", "a").owner()).startsWith("process ");
+            sql.update("update reknit_lease set expires = 1 where name in (select owner from reknit_run)");
+            assertThat(operator.report("order", "a").summary().activity()).isEqualTo(RunReader.Activity.STRANDED);
+        }
+
+        @Test
+        void schemaWithoutTheNewerTables_servesAllButMessages_ifNoneMayBeCreated() {
+            Environment environment = sharing(new DriverManagerDataSource(url));
+            environment.configuration().set("reknit.jdbc.createTables", "off");
+            store = open(environment);
+            StoredRun run = begin("a", RunState.RUNNING);
+            store.index().publish(Set.of(new RunStore.SlowStep(run.id(), run.epoch(), "step", 1)));
+            assertThat(store.index().find("order", "a").step()).isNull();
+            store.release(run, RunState.DONE, 0, "", null);
+            assertThat(store.inbox().wakeReceivers()).isFalse();
+            assertThat(store.purge(9) + store.inbox().purge(9)).isOne();
+
+            assertThatThrownBy(() -> store.inbox().send(message("m")))
+                    .hasMessageContaining("schema-postgresql-workflows.sql");
         }
 
         @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")

@@ -147,12 +147,18 @@ public final class FolderRunStore implements RunStore {
         return run;
     }
 
-    /** Makes a waiting run due. */
+    /** Makes a waiting run due. Its former entry would otherwise stay in the queue until the timeout, however long. */
     void wake(RunShard shard, StoredRun run) {
         put(
                 shard,
                 changed(run, run.state(), Math.min(run.due(), now()), run.epoch(), run.claims(), run.reason()),
                 false);
+        Engines.afterTransaction(() -> {
+            StoredRun current = find(run.name(), run.key());
+            if (current == null || BY_DUE.compare(current, run) != 0) { // Unless it was rolled back.
+                queue(run.workflow()).remove(run);
+            }
+        });
     }
 
     boolean isOwned(RunShard shard, StoredRun run) {
