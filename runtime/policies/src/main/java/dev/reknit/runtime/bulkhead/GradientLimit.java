@@ -68,7 +68,12 @@ final class GradientLimit {
     private long firstNanos;
 
     private long probedNanos;
-    private double limitAfterProbe;
+
+    /** The load that led to the probe: its mean latency, and its concurrency. */
+    private double loadedNanos;
+
+    private double loadedRunning;
+    private int relaxedWindows;
     private int slowWindows;
     private int fastWindows;
     private int settledWindows;
@@ -76,6 +81,7 @@ final class GradientLimit {
     private final LatencySample window = new LatencySample();
     private long windowNanos;
     private int mostRunning;
+    private int runningAtStart;
 
     /** In this window: the time that all attempts have spent running, and the latencies of those that have ended. */
     private double busyNanos;
@@ -134,13 +140,21 @@ final class GradientLimit {
             mostRunning = Math.max(mostRunning, running);
         }
         // Of a burst, the fast attempts end first. So a window that may start the limiting covers two whole bursts.
-        int enough = watching ? 2 * Math.max(WINDOW_ATTEMPTS, mostRunning) : WINDOW_ATTEMPTS;
+        int enough = watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : mostRunning) : WINDOW_ATTEMPTS;
         if (window.count() < enough || now - windowNanos < WINDOW_NANOS) {
             return false;
         }
         int before = limit();
         endWindow(now);
+        runningAtStart = running;
         return limit() != before;
+    }
+
+    /** Returns whether concurrency and latency are both rising. That is no burst, whose slow attempts end as it ebbs. */
+    private boolean isPilingUp(int running) {
+        return running > TOLERANCE * runningAtStart
+                && window.count() > 0
+                && window.slowdown(baseline, CERTAIN) > TOLERANCE;
     }
 
     private void endWindow(long now) {
@@ -150,7 +164,9 @@ final class GradientLimit {
                 baseline.replaceBy(window);
                 probedNanos = now;
                 phase = Phase.LIMITING;
-                limit = Math.min(most, limitAfterProbe);
+                // By Little's law, this many attempts have the same throughput without a queue.
+                double unqueued = loadedRunning * Math.min(1, TOLERANCE * baseline.mean() / loadedNanos);
+                limit = Math.min(most, Math.max(PROBE_LIMIT, unqueued));
             }
             case LIMITING -> adjust(now);
         }
@@ -189,12 +205,15 @@ final class GradientLimit {
         double gradient = slowdown <= TOLERANCE ? 1 : Math.max(0.5, TOLERANCE / slowdown);
         double next = Math.max(1, Math.min(most, gradient * limit + Math.sqrt(limit)));
         boolean binds = 2 * mostRunning >= limit();
-        if (gradient == 1 && (!binds || next == most)) {
+        relaxedWindows = gradient == 1 && (!binds || next == most) ? relaxedWindows + 1 : 0;
+        if (relaxedWindows == CONSECUTIVE) {
+            relaxedWindows = 0;
             phase = Phase.WATCHING;
             limit = most;
         } else if (gradient < 1 && now - probedNanos >= PROBE_INTERVAL_NANOS) {
             phase = Phase.PROBING;
-            limitAfterProbe = limit;
+            loadedNanos = window.mean();
+            loadedRunning = Math.min(limit, mostRunning);
             limit = Math.min(most, PROBE_LIMIT);
         } else if (next < limit || binds) {
             limit = next;

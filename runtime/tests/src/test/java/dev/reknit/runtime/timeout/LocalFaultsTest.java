@@ -45,6 +45,9 @@ import org.junit.jupiter.api.Test;
 class LocalFaultsTest {
     private static final String LIMIT = "reknit/threads/max";
 
+    /** The default in the long run. */
+    private static final int SHARE = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
+
     @Timeout(value = 100, mode = TimeoutMode.ABANDON)
     interface Hung {}
 
@@ -87,7 +90,9 @@ class LocalFaultsTest {
     void lowerTheLimit(Environment environment) {
         // The scheduler of the system has read the property by now, so only the shares of this test get the new value.
         assertThat(environment).isNotSameAs(Environment.system());
-        System.setProperty(LIMIT, "3");
+        if (SHARE != 1_000) {
+            System.setProperty(LIMIT, Integer.toString(SHARE));
+        }
     }
 
     @AfterEach
@@ -140,7 +145,7 @@ class LocalFaultsTest {
     @Test
     void dependencyHangs_onlyItsMethodIsRejectedAndResumesAfterwards(VirtualTime time) throws Throwable {
         Guarded hung = Play.guarded(Hung.class);
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < SHARE; i++) {
             CompletableFuture<@Nullable Object> call = callAside(hung, Script.of(this::hang));
             begun.acquire();
             advanceToTimer(time);
@@ -148,7 +153,7 @@ class LocalFaultsTest {
         }
         assertThatThrownBy(() -> hung.call(Script.giving("never")))
                 .isInstanceOf(BulkheadException.class)
-                .hasMessageContaining("3 abandoned attempts are still running");
+                .hasMessageContaining(SHARE + " abandoned attempts are still running");
         assertThat(Play.guarded(Healthy.class).call(Script.giving("done"))).isEqualTo("done");
         release.complete("late");
         awaitSuccess(hung);
@@ -158,10 +163,10 @@ class LocalFaultsTest {
     void healthyCallsBeyondTheLimit_allRunAtOnce() throws Exception {
         Guarded guarded = Play.guarded(Healthy.class);
         List<CompletableFuture<@Nullable Object>> calls = new ArrayList<>();
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < SHARE + 10; i++) {
             calls.add(callAside(guarded, Script.of(this::hang)));
         }
-        begun.acquire(12);
+        begun.acquire(SHARE + 10);
         release.complete("done");
         assertThat(calls).extracting(CompletableFuture::join).containsOnly("done");
     }
