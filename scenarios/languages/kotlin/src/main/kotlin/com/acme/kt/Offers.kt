@@ -17,6 +17,12 @@ class Offers {
     @Classify(failIf = "isPending")
     suspend fun classified(server: Server) = server.answer().trim()
 
+    @Retry(maxRetries = 2, jitter = 0)
+    suspend fun checkout(stock: Server, payments: Server): String = stock.answer() + charge(payments) + stock.answer()
+
+    @Idempotent(false)
+    suspend fun charge(server: Server) = server.answer().trim()
+
     @Timeout(500)
     suspend fun timeout(server: Server) = server.answer().trim()
 
