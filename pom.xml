@@ -441,7 +441,7 @@
                         <environmentVariables>
                             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
                         </environmentVariables>
-                        <argLine>@{argLine} ${test.jvm.options} -Xshare:auto</argLine>
+                        <argLine>${argLine} ${test.jvm.options} -Xshare:auto</argLine>
                         <systemPropertyVariables>
                             <reknit.slow>${reknit.slow}</reknit.slow>
                             <reknit.seed>${reknit.seed}</reknit.seed>
@@ -466,6 +466,8 @@
                             </goals>
                             <configuration>
                                 <groups>${integration.groups}</groups>
+                                <!-- A class may have tests in both tiers; one report must not replace the other. -->
+                                <reportNameSuffix>${integration.groups}</reportNameSuffix>
                             </configuration>
                         </execution>
                     </executions>
@@ -521,6 +523,7 @@
                             <goal>enforce</goal>
                         </goals>
                         <configuration>
+                            <skip>${maven.test.skip}</skip>
                             <rules>
                                 <requireProperty>
                                     <level>WARN</level>
@@ -652,7 +655,6 @@
                 </property>
             </activation>
             <properties>
-                <enforcer.skipRules>requireProperty</enforcer.skipRules>
                 <invoker.skip>true</invoker.skip>
                 <japicmp.skip>true</japicmp.skip>
                 <maven.test.skip>true</maven.test.skip>
