@@ -26,6 +26,9 @@ final class PlainCreations extends ClassVisitor {
     private final TrackedNest nest;
     private final Map<String, BitSet> found = new HashMap<>();
 
+    /** By method, the calls of {@code newKeySet} whose result goes into a field of the state, or out of a lambda. */
+    private final Map<String, BitSet> keySets = new HashMap<>();
+
     private PlainCreations(ClassModel type, TrackedNest nest) {
         super(OpenedClassReader.ASM_API);
         this.type = type;
@@ -47,7 +50,9 @@ final class PlainCreations extends ClassVisitor {
      */
     MethodVisitor around(MethodVisitor replacing, MethodVisitor next, String method, String descriptor) {
         BitSet plain = found.get(method + descriptor);
-        return plain == null ? replacing : new Bypass(replacing, next, plain);
+        BitSet tracked = keySets.get(method + descriptor);
+        MethodVisitor code = plain == null ? replacing : new Bypass(replacing, next, plain);
+        return tracked == null ? code : new KeySets(code, tracked);
     }
 
     boolean isNoState(String owner, String field) {
@@ -97,6 +102,8 @@ final class PlainCreations extends ClassVisitor {
     private final class Finder extends Numbered {
         private final String key;
         private int last = -1;
+        private int keySet = -1;
+        private boolean isAfterKeySet;
 
         Finder(String key) {
             super(null);
@@ -105,7 +112,7 @@ final class PlainCreations extends ClassVisitor {
 
         @Override
         public void visitTypeInsn(int opcode, String name) {
-            last = -1;
+            passed();
             if (opcode == Opcodes.NEW) {
                 created();
             }
@@ -114,6 +121,23 @@ final class PlainCreations extends ClassVisitor {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             last = name.equals("<init>") ? constructed() : -1;
+            isAfterKeySet = KeySets.isSite(owner, name);
+            keySet += isAfterKeySet ? 1 : 0;
+        }
+
+        private void passed() {
+            last = -1;
+            isAfterKeySet = false;
+        }
+
+        private void trackKeySet() {
+            keySets.computeIfAbsent(key, unknown -> new BitSet()).set(keySet);
+        }
+
+        /** Another path may join here, with a frame that names the JDK's class. */
+        @Override
+        public void visitLabel(Label label) {
+            isAfterKeySet = false;
         }
 
         @Override
@@ -121,37 +145,43 @@ final class PlainCreations extends ClassVisitor {
             if (last >= 0 && opcode == Opcodes.PUTFIELD && isNoState(owner, name)) {
                 found.computeIfAbsent(key, unknown -> new BitSet()).set(last);
             }
-            last = -1;
+            if (isAfterKeySet && opcode == Opcodes.PUTFIELD && KeySets.fits(descriptor) && !isNoState(owner, name)) {
+                trackKeySet();
+            }
+            passed();
         }
 
         @Override
         public void visitInsn(int opcode) {
-            last = -1;
+            if (isAfterKeySet && opcode == Opcodes.ARETURN && key.startsWith("lambda$") && KeySets.fits(key)) {
+                trackKeySet();
+            }
+            passed();
         }
 
         @Override
         public void visitIntInsn(int opcode, int operand) {
-            last = -1;
+            passed();
         }
 
         @Override
         public void visitVarInsn(int opcode, int variable) {
-            last = -1;
+            passed();
         }
 
         @Override
         public void visitLdcInsn(Object value) {
-            last = -1;
+            passed();
         }
 
         @Override
         public void visitJumpInsn(int opcode, Label label) {
-            last = -1;
+            passed();
         }
 
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            last = -1;
+            passed();
         }
     }
 

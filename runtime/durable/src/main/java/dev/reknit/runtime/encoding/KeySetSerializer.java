@@ -1,41 +1,48 @@
 package dev.reknit.runtime.encoding;
 
+import dev.reknit.runtime.state.collections.TrackedKeySet;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentHashMap.KeySetView;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of {@link ConcurrentHashMap#newKeySet}, and of the keys of any other concurrent map, which are of the same class. */
+/**
+ * The serializers of {@link ConcurrentHashMap#newKeySet}, of the keys of any other concurrent map, which are of the same
+ * class, and of {@link TrackedKeySet}. They have the same fields, so a final field that holds one is filled from either.
+ */
 final class KeySetSerializer extends Serializer {
-    private static final Shape SHAPE = Shape.parse("""
-        java.util.concurrent.ConcurrentHashMap.newKeySet
-        =own Z
-        =value Ljava/lang/Object;
-        =map Ljava/util/Map;\
-        """);
 
-    static final Serializer ONLY = new KeySetSerializer();
+    private static final String FIELDS = "\n=own Z\n=value Ljava/lang/Object;\n=map Ljava/util/Map;";
 
-    private KeySetSerializer() {
-        super(KeySetView.class, List.of(SHAPE), Descriptor.of(Kind.BUILT_IN, List.of(SHAPE)));
-    }
+    static final Serializer PLAIN = new KeySetSerializer(
+            KeySetView.class, Shape.parse("java.util.concurrent.ConcurrentHashMap.newKeySet" + FIELDS));
 
-    private static KeySetView<?, ?> cast(Object object) {
-        return (KeySetView<?, ?>) object;
+    static final Serializer TRACKED = new KeySetSerializer(
+            TrackedKeySet.class, Shape.parse("java.util.concurrent.ConcurrentHashMap.newSet" + FIELDS));
+
+    private KeySetSerializer(Class<?> type, Shape shape) {
+        super(type, List.of(shape), Descriptor.of(Kind.BUILT_IN, List.of(shape)));
     }
 
     @Override
     void write(Object object, StateWriter to) {
-        KeySetView<?, ?> keys = cast(object);
-        to.putBoolean(keys.getMap().getClass() == ConcurrentHashMap.class);
-        to.putReference(keys.getMappedValue());
-        to.putReference(keys.getMap());
+        Object map = shown(object);
+        to.putBoolean(map.getClass() == ConcurrentHashMap.class);
+        to.putReference(object instanceof KeySetView<?, ?> keys ? keys.getMappedValue() : Boolean.TRUE);
+        to.putReference(map);
     }
 
     @Override
     Object make(StateReader from) {
         boolean own = from.takeBoolean();
         Object value = from.takeReference();
+        if (this == TRACKED) {
+            TrackedKeySet<?> set = new TrackedKeySet<>();
+            if (from.takeInto(set.map()) != set.map()) {
+                throw from.damaged("a concurrent set whose map belongs to another object");
+            }
+            return set;
+        }
         // What a key set does to a map that logs its changes passes the log by, so a map of its own is none of these.
         Object map = own ? from.takeInto(new ConcurrentHashMap<>()) : from.takeReference();
         if (!(map instanceof ConcurrentHashMap<?, ?>)) {
@@ -53,11 +60,11 @@ final class KeySetSerializer extends Serializer {
     void refill(Object there, StateReader from) {
         boolean unused = from.takeBoolean();
         Object alsoUnused = from.takeReference();
-        from.refill(cast(there).getMap());
+        from.refill(shown(there));
     }
 
     @Override
     Object shown(Object view) {
-        return cast(view).getMap();
+        return view instanceof TrackedKeySet<?> set ? set.map() : ((KeySetView<?, ?>) view).getMap();
     }
 }

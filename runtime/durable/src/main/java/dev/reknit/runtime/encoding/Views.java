@@ -62,7 +62,8 @@ final class Views extends Serializer {
         ALL.put(
                 Collections.emptySortedMap().getClass(),
                 ALL.get(Collections.unmodifiableNavigableMap(MAP).getClass()));
-        ALL.put(KeySetSerializer.ONLY.type(), KeySetSerializer.ONLY);
+        ALL.put(KeySetSerializer.PLAIN.type(), KeySetSerializer.PLAIN);
+        ALL.put(KeySetSerializer.TRACKED.type(), KeySetSerializer.TRACKED);
         if (Runtime.version().feature() >= Linked.JAVA_WITH_SEQUENCED) {
             later("unmodifiableSequencedCollection", new ArrayList<>());
             later("unmodifiableSequencedSet", new LinkedHashSet<>());

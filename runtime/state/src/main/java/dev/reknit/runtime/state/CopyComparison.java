@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two kinds of differences are expected, and ignored: the values that a constructor sets through final fields, which
  * recovery does not replace, and the caches of library objects. Those are transient fields that are null in one copy,
- * and all internals of objects that have the same hash and text.
+ * and all internals of objects that have the same hash and text. The application's objects in them still count.
  */
 final class CopyComparison {
 
@@ -65,6 +65,22 @@ final class CopyComparison {
         Place next(String name, Node one, Node other, boolean isFixed) {
             boolean within = (internal && !one.isOwn) || (one.summary != null && one.summary.equals(other.summary));
             return new Place(this, name, one, other, constructed && isFixed, within, guessed);
+        }
+
+        Place asInternal() {
+            return new Place(parent, step, actual, expected, constructed, true, guessed);
+        }
+
+        /** Keeps only the application's objects of two arrays. */
+        Place ownElements() {
+            return new Place(parent, step, ownElements(actual), ownElements(expected), constructed, false, guessed);
+        }
+
+        private static Node ownElements(Node array) {
+            Node bag = new Node(null);
+            bag.form = Form.SET;
+            array.elements.stream().filter(each -> each.isOwn).forEach(bag.elements::add);
+            return bag;
         }
 
         Place asGuess() {
@@ -129,6 +145,29 @@ final class CopyComparison {
         if (identity != null) {
             return identity;
         }
+        if (place.internal && isArray(actual)) {
+            return compare(place.ownElements());
+        }
+        return compareContents(!inPlace && isRebuiltTable(actual) ? place.asInternal() : place);
+    }
+
+    private static boolean isArray(Node node) {
+        return node.object != null && node.object.getClass().isArray();
+    }
+
+    /** Recovery lays out the arrays of a library object anew, and the identity hashes of its elements change. */
+    private static boolean isRebuiltTable(Node node) {
+        return node.isLibrary
+                && node.fields.stream()
+                        .map(Member::node)
+                        .filter(CopyComparison::isArray)
+                        .anyMatch(array ->
+                                node.summary == null || array.elements.stream().anyMatch(each -> each.isOwn));
+    }
+
+    private @Nullable Difference compareContents(Place place) {
+        Node actual = place.actual;
+        Node expected = place.expected;
         if (actual.fields.size() != expected.fields.size() || actual.elements.size() != expected.elements.size()) {
             return place.differs();
         }
@@ -268,12 +307,12 @@ final class CopyComparison {
         if (object instanceof String text) {
             return "a String of length " + text.length();
         }
-        if (object == null || object instanceof Number || JdkContents.isPlain(object)) {
+        if (node.form == Form.VALUE && (object == null || object instanceof Number || JdkContents.isPlain(object))) {
             return String.valueOf(node.value);
         }
         return switch (node.form) {
             case LIST, SET, MAP -> "a collection of size " + node.elements.size();
-            default -> "a " + object.getClass().getSimpleName();
+            default -> object == null ? "an entry" : "a " + object.getClass().getSimpleName();
         };
     }
 }

@@ -85,6 +85,9 @@ final class DeepCopy {
         /** Whether its class is the application's. */
         boolean isOwn;
 
+        /** Whether a library defines its serialized form. */
+        boolean isLibrary;
+
         /** The hash and text of a library object, which do not depend on its caches; null if it defines none. */
         @Nullable
         String summary;
@@ -133,7 +136,7 @@ final class DeepCopy {
                     && field.trySetAccessible();
         }
 
-        private static String source(Class<?> type) {
+        static String source(Class<?> type) {
             CodeSource source = type.getProtectionDomain().getCodeSource();
             return source == null ? "" : String.valueOf(source.getLocation());
         }
@@ -289,12 +292,15 @@ final class DeepCopy {
             return;
         }
         node.value = type.getName();
-        boolean isLibrary = layout.formSource != null && !layout.formSource.equals(application);
+        boolean isLibrary = !hasContents && layout.formSource != null && !layout.formSource.equals(application);
         node.isOwn = !isLibrary && (!isForeign || object instanceof Marked);
+        node.isLibrary = isLibrary;
         node.summary = isLibrary && layout.hasSummary ? summary(object) : null;
         for (Field each : layout.fields) {
             boolean isTransient = Modifier.isTransient(each.getModifiers());
-            if (isLibrary || !isTransient) {
+            boolean isInherited =
+                    hasContents && !Layout.source(each.getDeclaringClass()).equals(application);
+            if ((isLibrary || !isTransient) && !isInherited) {
                 Object value = object == root && rootFields != null
                         ? rootFields.get(each.getDeclaringClass().getName() + '.' + each.getName())
                         : each.get(object);

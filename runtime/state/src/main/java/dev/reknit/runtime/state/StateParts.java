@@ -56,6 +56,11 @@ public abstract class StateParts {
     /** Whether this thread is in the body of a journaled call, also as a standby. */
     protected abstract boolean isInJournaledCall();
 
+    /** Whether the object logs commands, or may be replaying older ones. */
+    protected boolean replaysCalls() {
+        return true;
+    }
+
     /** The objects behind a wrapper of the JDK, such as a synchronized list. */
     protected abstract List<Object> wrappedBy(Object wrapper);
 

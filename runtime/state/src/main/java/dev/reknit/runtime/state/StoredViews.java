@@ -21,6 +21,6 @@ final class StoredViews {
 
     /** Returns the collection that a view writes to, or the argument if it is no known view. */
     static Object sourceOf(Object view) {
-        return Objects.requireNonNullElse(SOURCES.getIfPresent(view), view);
+        return SynchronizedViews.unwrap(Objects.requireNonNullElse(SOURCES.getIfPresent(view), view));
     }
 }

@@ -681,11 +681,23 @@ public final class UndoLog extends EntryStack {
     }
 
     private void look(Object object) {
-        if (CopyRules.isCopied(object)) {
-            copy(object);
-        } else {
+        if (!CopyRules.isCopied(object)) {
             notCopied = object.getClass();
+        } else if (SynchronizedViews.unwrap(object) == object || mayBeReplayed()) {
+            copy(object);
         }
+    }
+
+    /** The hash of a command covers its copies, and must not change between releases. */
+    private boolean mayBeReplayed() {
+        for (int i = 0; i < depth(); i++) {
+            CommitListener listener = scope(i).listener();
+            StateParts parts = listener == null ? null : listener.parts();
+            if (listener != null && (parts == null || parts.replaysCalls())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The same where the log is not at hand, as in constructors. */

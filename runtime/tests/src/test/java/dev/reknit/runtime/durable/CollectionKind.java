@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.Vector;
@@ -31,6 +32,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The collections and arrays that a store saves, with operations on each. Woven, so most are the tracked classes. */
@@ -56,6 +58,8 @@ enum CollectionKind {
     MAP_WITH_COMPARATOR(size -> new TreeMap<>(Collections.reverseOrder())),
     SKIP_LIST_MAP(size -> new ConcurrentSkipListMap<>()),
     HASH_MAP(size -> new HashMap<>()),
+    HASH_SYNCHRONIZED_MAP(size -> Collections.synchronizedMap(new HashMap<>())),
+    HASH_CONCURRENT_SET(size -> Sets.CONCURRENT.get()),
     HASH_SET_OF_OBJECTS(size -> new HashSet<>(), Id::new),
     HASH_MAP_OF_OBJECTS(size -> new HashMap<>(), Id::new),
     HASH_MAP_OF_MIXED_KEYS(size -> new HashMap<>(), n -> n % 5 == 0 ? new Id(n) : "key " + n),
@@ -71,6 +75,12 @@ enum CollectionKind {
 
     private final IntFunction<Object> empty;
     private final IntFunction<Object> element;
+
+    /** The set of {@code newKeySet} is tracked only where it is declared as a {@code Set}. */
+    @SuppressWarnings("UnnecessaryLambda")
+    private static final class Sets {
+        static final Supplier<Set<Object>> CONCURRENT = () -> ConcurrentHashMap.newKeySet();
+    }
 
     /** A key with its own {@code equals}. */
     static final class Id {

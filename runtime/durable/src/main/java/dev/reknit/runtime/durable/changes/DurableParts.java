@@ -1,5 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
 import dev.reknit.runtime.durable.lifecycle.DurableStore;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.journal.JournalOwner;
@@ -36,6 +37,11 @@ public final class DurableParts extends StateParts {
     @Override
     protected boolean isInJournaledCall() {
         return JournalOwner.isInCommand();
+    }
+
+    @Override
+    protected boolean replaysCalls() {
+        return state.durable().effects() == null || state.durable().state() == DurableObject.State.WAITING;
     }
 
     @Override

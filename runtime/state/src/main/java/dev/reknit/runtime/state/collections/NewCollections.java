@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * Creates tracked collections where woven code creates them otherwise than by a constructor, and linked ones that fit the running Java: since Java 21
@@ -91,6 +92,13 @@ public final class NewCollections {
     /** As the method of {@link LinkedHashSet} since Java 19. */
     public static <E> LinkedHashSet<E> newLinkedHashSet(int elements) {
         return fitting(new TrackedLinkedHashSet<>(capacity(elements, "elements")));
+    }
+
+    /** Returns a tracked set in place of one that {@code ConcurrentHashMap.newKeySet} has just created. */
+    public static <E> Set<E> trackedKeySet(Set<E> created) {
+        Set<E> tracked = new TrackedKeySet<>();
+        tracked.addAll(created);
+        return tracked;
     }
 
     private static int capacity(int expected, String what) {
