@@ -4,6 +4,7 @@ import dev.reknit.Atomic;
 import dev.reknit.programs.Shipping;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Moves parcels between depots, by transactions and by separate calls. */
@@ -33,7 +34,7 @@ public final class Carrier implements Shipping {
             case RETURN -> {
                 Depot to = depot(other);
                 to.in(parcel, from.out(parcel));
-                to.change(value % 2 == 0 ? Call.STAMP : Call.SCAN, parcel, value, false);
+                to.change(List.of(Call.STAMP, Call.SCAN, Call.NOTE).get(value % 3), parcel, value, false);
                 from.in(parcel, to.out(parcel));
             }
             case CLOSE -> {

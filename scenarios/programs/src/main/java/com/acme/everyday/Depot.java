@@ -65,6 +65,7 @@ class Depot {
             case MEASURE -> parcel.measure(value);
             case STAMP -> parcel.stamp(value);
             case TAG -> parcel.tag(value);
+            case NOTE -> parcel.note(value);
             case LABEL -> parcel.print(value);
             case OVERWRITE -> {
                 Parcel draft = new Parcel();

@@ -1,14 +1,19 @@
 package com.acme.everyday;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.BiMap;
+import com.google.common.collect.HashBiMap;
+import com.google.common.collect.Multimap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Has tracked and untracked parts. */
+/** Has tracked parts, untracked ones, and collections of a library. */
 @SuppressWarnings("JavaUtilDate")
 final class Parcel {
     private int weight;
@@ -16,6 +21,8 @@ final class Parcel {
     private Set<Integer> tags = new TreeSet<>();
     private int[] sizes = new int[3];
     private Date stamp = new Date(0);
+    private Multimap<Integer, Integer> notes = ArrayListMultimap.create();
+    private BiMap<Integer, String> codes = HashBiMap.create();
     private @Nullable Label1 label1;
 
     void scan(String place) {
@@ -46,6 +53,15 @@ final class Parcel {
         }
     }
 
+    void note(int note) {
+        if (note % 4 == 0) {
+            notes.removeAll(note % 3);
+        } else {
+            notes.put(note % 3, note);
+        }
+        codes.forcePut(note % 4, "code " + note % 5);
+    }
+
     void print(int value) {
         if (label1 == null) {
             label1 = new Label1();
@@ -63,11 +79,14 @@ final class Parcel {
         tags = new TreeSet<>(tags);
         sizes = sizes.clone();
         stamp = new Date(stamp.getTime());
+        notes = ArrayListMultimap.create(notes);
+        codes = HashBiMap.create(codes);
         label1 = null;
     }
 
     @Override
     public String toString() {
-        return weight + " " + scans + " " + tags + " " + Arrays.toString(sizes) + " " + stamp.getTime();
+        return weight + " " + scans + " " + tags + " " + Arrays.toString(sizes) + " " + stamp.getTime() + " "
+                + new TreeMap<>(notes.asMap()) + " " + new TreeMap<>(codes);
     }
 }

@@ -13,6 +13,7 @@ public interface Shipping {
         MEASURE,
         STAMP,
         TAG,
+        NOTE,
         LABEL,
         SCAN_ATOMICALLY,
         OVERWRITE,

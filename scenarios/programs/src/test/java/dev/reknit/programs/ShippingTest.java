@@ -1,11 +1,14 @@
 package dev.reknit.programs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.reknit.programs.ShippingTrial.Size;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Random programs with moves, removal, passivation, reflective copies and three releases; see {@link ShippingTrial}. */
+/** Random programs with moves, removal, passivation, reflective copies, library collections and three releases; see {@link ShippingTrial}. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class ShippingTest {
     static final Size SMALL = new Size(3, 0, 3, 12, 4);
@@ -14,26 +17,31 @@ class ShippingTest {
 
     @Test
     void smallStates() throws InterruptedException {
-        run(10 * SCALE, SMALL);
+        run(4 * SCALE, SMALL);
     }
 
     @Test
     void largeStates() throws InterruptedException {
-        run(SCALE, new Size(3, 80, 3, 10, 3));
+        run(SCALE, new Size(3, 70, 3, 6, 2));
     }
 
     @Test
     void manyObjectsAndThreads_withCompaction() throws InterruptedException {
-        run(SCALE, new Size(40, 3, 16, 20, 3));
+        assertThat(run(SCALE, new Size(40, 3, 16, 20, 3))).as("compacted").isTrue();
     }
 
-    private static void run(int programs, Size size) throws InterruptedException {
+    /** Returns whether any store was compacted. */
+    private static boolean run(int programs, Size size) throws InterruptedException {
+        AtomicBoolean compacted = new AtomicBoolean();
         Seeds.forEach(programs, seed -> {
             try {
-                new ShippingTrial(seed, size).run();
+                ShippingTrial trial = new ShippingTrial(seed, size);
+                trial.run();
+                compacted.compareAndSet(false, trial.hasCompacted());
             } catch (Throwable failure) {
                 throw new AssertionError("With -Dreknit.seed=" + seed + ": " + failure.getMessage(), failure);
             }
         });
+        return compacted.get();
     }
 }

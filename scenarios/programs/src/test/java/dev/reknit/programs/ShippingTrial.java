@@ -26,7 +26,7 @@ import java.util.concurrent.FutureTask;
  * run uses one of three releases, and must find what a plain twin has that was never restarted.
  */
 final class ShippingTrial {
-    private static final int RELEASES = 1;
+    private static final int RELEASES = 3;
     private static final int COMMUTING = Call.RETURN.ordinal() + 1;
     private static final List<Classes> WOVEN = List.of(release(1), release(2), release(3));
 
@@ -82,6 +82,11 @@ final class ShippingTrial {
                     .noneMatch(each -> each.eventCode() == StoreCode.COMPACTION_FAILED
                             || each.eventCode() == StoreCode.CHANGE_AFTER_COLLECTION);
         }
+    }
+
+    /** Returns whether compaction has replaced the beginning of the journal. */
+    boolean hasCompacted() {
+        return !disk.files().containsKey("00000000000000000001.log");
     }
 
     private void run(Environment environment, int run) throws Throwable {

@@ -216,9 +216,13 @@ public final class UnitChanges implements ChangedObjects {
                 only = each;
             }
         }
+        boolean hasOwner = only != null
+                || byKeeper.containsKey(keeper)
+                || (!others.isEmpty()
+                        && locked.stream().anyMatch(each -> each.unsaved().has(part)));
         for (Keeper each : candidates) {
             UnsavedState state = UnsavedState.of(each);
-            if (state != null && UnlockedParts.isIn(state, part, unit, only != null)) {
+            if (state != null && UnlockedParts.isIn(state, part, unit, hasOwner)) {
                 throw only == null ? notLocked(unit, part, state.durable()) : shared(unit, part, state.durable(), only);
             }
         }

@@ -74,7 +74,7 @@ final class UnlockedParts {
     /**
      * Returns whether a changed part is in the state of an object that a unit has not locked.
      *
-     * @param hasOwner whether a locked object has the part, and so commits the change. The other one has then most
+     * @param hasOwner whether a locked object has or owns the part, and so commits the change. The other one has then most
      *     likely given it away, and waiting for its lock could deadlock a correct program. If it is busy, it counts as
      *     not having the part; should it have it, it saves the change by itself, as after a journaled call
      */
