@@ -24,6 +24,11 @@
             <groupId>dev.reknit</groupId>
             <artifactId>reknit-runtime</artifactId>
         </dependency>
+        <dependency>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+            <version>33.5.0-jre</version>
+        </dependency>
         <!-- Only built before; what the killed processes see is the -javaagent flag. -->
         <dependency>
             <groupId>dev.reknit</groupId>

@@ -42,15 +42,7 @@ class CommitCostTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.MATCH_NONE,
-            names = {
-                ".*_ARRAY",
-                "COPY_ON.*",
-                "SYNCHRONIZED_LIST",
-                "LIST_OF_DUPLICATES",
-                "VECTOR",
-                "CONCURRENT_DEQUE",
-                "SKIP_LIST_MAP"
-            })
+            names = {".*_ARRAY", "COPY_ON.*", "LIST_OF_DUPLICATES", "VECTOR", "CONCURRENT_DEQUE", "SKIP_LIST_MAP"})
     void changeOfATrackedCollection_costsTheChange(CollectionKind kind) {
         assumeTrue(SLOW || kind.ordinal() % 3 == 0, "CollectionEditsTest counts the bytes of every kind");
         try (World world = new World(new ObservedStore(disk, false))) {
