@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,14 @@ public final class ConstructorValues {
         }
     };
 
+    /** The fields of a class that have received a named value. */
+    private static final ClassValue<Set<String>> NAMED_FIELDS = new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            return ConcurrentHashMap.newKeySet();
+        }
+    };
+
     /** Spares programs without such values the cache. */
     private static volatile boolean any;
 
@@ -76,6 +86,7 @@ public final class ConstructorValues {
         List<Object> found = within(value);
         for (int i = 0; i < found.size(); i++) {
             any = true;
+            NAMED_FIELDS.get(owner).add(field);
             Origin origin = new Origin(
                     new Name(owner.getName(), field, i), INITIALIZERS.get(owner).containsKey(field));
             Origins.BY_VALUE.merge(
@@ -162,9 +173,7 @@ public final class ConstructorValues {
         Map<Name, Object> values = new HashMap<>();
         for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
             for (Field field : Saveable.class.isAssignableFrom(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
-                if (Settling.isSaved(field)
-                        || field.getType() == Comparator.class
-                        || InstantSource.class.isAssignableFrom(field.getType())) {
+                if (NAMED_FIELDS.get(level).contains(field.getName())) {
                     within(Instances.get(field, root))
                             .forEach(value -> origins(value).forEach(each -> add(each.name, value, field, values)));
                 }
