@@ -183,10 +183,19 @@ final class ClusterStore implements ReplicatedStore {
 
     /** Waits for readiness or an outage, because a member that lags may not have the current membership yet. */
     private void checkMemberList() {
-        if (!memberListChecked && node.member() != null && (health.isReady() || monitor.hasOutage())) {
+        if (!memberListChecked
+                && node.member() != null
+                && (health.isReady() || (monitor.hasOutage() && !isForming()))) {
             memberListChecked = true;
             monitor.compareMembers(node.peers());
         }
+    }
+
+    private boolean isForming() {
+        return !settings.isFormed(state)
+                && node.peers().stream()
+                        .allMatch(
+                                each -> each.address().equals(settings.members().get(each.name())));
     }
 
     private boolean lookAtObjects() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class RaftMetadataTest {
     }
 
     @Test
+    @Tag("integration")
     void emptiedMemberList_isRestoredByTheNextSnapshot() throws Exception {
         Path file;
         try (TestCluster cluster = new TestCluster(folder, TestMember.members("a", "b", "c"), each -> {})) {

@@ -62,6 +62,7 @@ class RollingUpgradeTest {
         for (FutureTask<Integer> each : startLoads(any -> true, () -> true)) { // The protocol version rises about now.
             each.get();
         }
+        assertThat(members.get("a").run("sessions")).startsWith("requests " + requests + "\n");
         members.values().forEach(Application::close);
         for (String each : NAMES) { // All replay a log with the calls of both releases.
             assertThat(members.get(each).log()).doesNotContain(TROUBLES);
