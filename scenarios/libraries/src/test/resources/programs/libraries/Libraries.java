@@ -102,9 +102,9 @@ public class Libraries extends Holdings {
         for (int i = 0; i < to; i++) {
             int step = i;
             if (i >= from) {
+                fail(() -> durable.stepByAlias(step + 9, true));
                 durable.compare(twin, i);
                 fail(() -> durable.step(step + 9, true));
-                fail(() -> durable.stepByAlias(step + 9, true));
                 durable.compare(twin, i);
                 durable.step(i, false);
                 durable.stepByAlias(i, false);

@@ -116,12 +116,13 @@ final class Libraries {
                 && (isLibrary(type) || isLibrary(field.getDeclaringClass()));
     }
 
-    /** In a durable object, barriers see every use of a library object, so a call need not copy it when it begins. */
+    /** Barriers see every use of a library object that is a known part, so a call need not copy it when it begins. */
     static boolean isCopiedOnUse(Object object, @Nullable CommitListener owner) {
-        return owner != null
-                && owner.restoresArguments()
-                && !owner.isReplicated()
-                && hasLibraryState(object.getClass());
+        if (owner == null || !hasLibraryState(object.getClass())) {
+            return false;
+        }
+        StateParts parts = owner.parts();
+        return parts != null && owner.restoresArguments() && !owner.isReplicated() && parts.isKnown(object);
     }
 
     /** Returns the enclosing instance of an inner object; null if it has none. */

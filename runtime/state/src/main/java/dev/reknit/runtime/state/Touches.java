@@ -126,7 +126,9 @@ final class Touches {
     /** Copies the part that a library's collection may be a view of. An inner object is restored with that part. */
     void touchView(Object view) {
         Object outer = Libraries.outerOf(view);
-        if (outer != null && findOwners() && StateParts.isKnown(owners, outer)) {
+        if (outer != null
+                && (log.scope(log.depth() - 1).hasCopied(outer)
+                        || (findOwners() && StateParts.isKnown(owners, outer)))) {
             log.copy(view);
         } else {
             touchKept(view);
