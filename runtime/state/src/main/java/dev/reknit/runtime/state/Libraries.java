@@ -2,8 +2,11 @@ package dev.reknit.runtime.state;
 
 import dev.reknit.Ephemeral;
 import dev.reknit.runtime.GuardedMethod;
+import java.io.Externalizable;
+import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,7 +116,20 @@ final class Libraries {
         return (field.getModifiers() & (Modifier.TRANSIENT | Modifier.STATIC)) == Modifier.TRANSIENT
                 && !field.getName().startsWith(GuardedMethod.BODY_PREFIX)
                 && !field.isAnnotationPresent(Ephemeral.class)
-                && (isLibrary(type) || isLibrary(field.getDeclaringClass()));
+                && (isLibrary(type) || isLibrary(field.getDeclaringClass()))
+                && !dropsTransients(type);
+    }
+
+    /** A serializable class that writes only its other fields, such as a proxy, keeps caches and services in them. */
+    private static boolean dropsTransients(Class<?> type) {
+        return Serializable.class.isAssignableFrom(type)
+                && !Externalizable.class.isAssignableFrom(type)
+                && !Iterable.class.isAssignableFrom(type)
+                && !Map.class.isAssignableFrom(type)
+                && Stream.<Class<?>>iterate(type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
+                        .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                        .noneMatch(each -> each.getName().equals("writeObject")
+                                || each.getName().equals("writeReplace"));
     }
 
     /** Barriers see every use of a library object that is a known part, so a call need not copy it when it begins. */
