@@ -6,6 +6,7 @@ import java.io.Externalizable;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -124,7 +125,7 @@ final class Libraries {
     private static boolean dropsTransients(Class<?> type) {
         return Serializable.class.isAssignableFrom(type)
                 && !Externalizable.class.isAssignableFrom(type)
-                && !Iterable.class.isAssignableFrom(type)
+                && !Collection.class.isAssignableFrom(type)
                 && !Map.class.isAssignableFrom(type)
                 && Stream.<Class<?>>iterate(type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
                         .flatMap(each -> Stream.of(each.getDeclaredMethods()))
