@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The verification mode, which checks the results of change tracking: each rollback against a {@link DeepCopy} from
  * before the call, and each commit against the state that recovery would find. Thread-safe.
  *
- * @hidden Internal; not part of the API.
+ * @hidden Linkage for the testkit and durable objects; not part of the API.
  */
 public final class Verification {
 

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * It is serialized as the JDK's set.
  *
  * @param <E> the type of elements
- * @hidden Internal; not part of the API.
+ * @hidden Linkage for woven code; not part of the API.
  */
 public final class TrackedKeySet<E> extends AbstractSet<E> implements Serializable {
     private static final long serialVersionUID = 1L;
