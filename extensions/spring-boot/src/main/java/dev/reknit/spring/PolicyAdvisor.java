@@ -65,8 +65,10 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
     private final Set<Method> steps = ConcurrentHashMap.newKeySet();
     private final Pointcut pointcut = new Guarded(null);
 
-    /** Null without {@code spring-tx}. */
-    private final @Nullable TransactionalCalls calls;
+    /**
+     * Null without {@code spring-tx}. It refers to all beans, so a rollback that copies a proxy must not follow it.
+     */
+    private final transient @Nullable TransactionalCalls calls;
 
     PolicyAdvisor(ConfigurableListableBeanFactory beans, Transactions transactions) {
         this.beans = beans;
