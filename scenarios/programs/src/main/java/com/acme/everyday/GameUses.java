@@ -1,7 +1,5 @@
 package com.acme.everyday;
 
-import dev.reknit.programs.Program;
-
 /** What is done with the game. */
 final class GameUses extends Uses<Game> {
     GameUses() {
@@ -27,7 +25,7 @@ final class GameUses extends Uses<Game> {
                 });
         other("game.order().add(%b);", (game, a, b) -> game.order().add(b));
         other(
-                "if (game.player(%a) instanceof Human human) human.name.append(%t);" + Program.Use.UNTRACKED,
+                "if (game.player(%a) instanceof Human human) human.name.append(%t);",
                 (game, a, b) -> {
                     if (game.player(a) instanceof Game.Human human) {
                         human.name.append(word(b));

@@ -55,9 +55,6 @@ public interface Program {
         /** Ends the text of a use that only effect logging can recover. */
         public static final String UNREPLAYABLE = " // cannot be replayed";
 
-        /** Ends the text of a use outside of calls whose change only a comparison of the state finds. */
-        public static final String UNTRACKED = " // not tracked";
-
         /** Ends the text of a use that a crash can leave half done. */
         public static final String SEVERAL_COMMITS = " // commits several times";
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.programs.Shipping.Call;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.StoreCode;
-import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.state.Verification;
 import dev.reknit.runtime.store.FolderStore;
 import dev.reknit.runtime.store.Stores;
@@ -76,11 +75,8 @@ final class ShippingTrial {
             environment.add(events);
             try (Environment.Binding bound = environment.bind();
                     Environment.Binding strict = Verification.enable(environment, Verification.Level.STRICT)) {
-                run(environment, run);
+                run(environment, events, run);
             }
-            assertThat(events.of(StoreEvent.Noticed.class))
-                    .noneMatch(each -> each.eventCode() == StoreCode.COMPACTION_FAILED
-                            || each.eventCode() == StoreCode.CHANGE_AFTER_COLLECTION);
         }
     }
 
@@ -89,7 +85,7 @@ final class ShippingTrial {
         return !disk.files().containsKey("00000000000000000001.log");
     }
 
-    private void run(Environment environment, int run) throws Throwable {
+    private void run(Environment environment, RecordedEvents events, int run) throws Throwable {
         environment.configuration().set("reknit.store.default.maxLogBytes", "65536");
         environment.configuration().set("reknit.store.default.cacheBytes", random.nextBoolean() ? "0" : "1000000");
         Stores.of(environment).bind(Stores.DEFAULT, FolderStore.open(disk.open(), Run.SETTINGS));
@@ -107,6 +103,9 @@ final class ShippingTrial {
                 playTogether(program);
                 playAlone(program);
             }
+            // Not after the crash, which may interrupt a compaction.
+            assertThat(events.withCode(StoreCode.COMPACTION_FAILED)).isEmpty();
+            assertThat(events.withCode(StoreCode.CHANGE_AFTER_COLLECTION)).isEmpty();
             isKilled = random.nextInt(3) > 0;
         } finally {
             end(environment, isKilled);

@@ -41,7 +41,8 @@ record Version(Classes plain, Classes woven, Classes next, boolean isVerified) {
     /** Removes the steps that its journal mode cannot recover, or that need fallback comparisons. */
     Plan supported(Plan plan) {
         if (isVerified) {
-            return plan.with(plain.everyday(), use -> !use.text().endsWith(Program.Use.UNTRACKED));
+            // Unwoven code reads that field outside of calls, so only a comparison finds the change of its builder.
+            return plan.with(plain.everyday(), use -> !use.text().contains("human.name.append"));
         }
         return this == OF_THIS_BUILD
                 ? plan
