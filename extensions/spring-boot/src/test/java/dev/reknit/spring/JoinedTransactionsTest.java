@@ -3,6 +3,7 @@ package dev.reknit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
 import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Fallback;
@@ -12,6 +13,7 @@ import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.circuitbreaker.CircuitBreakers.Control;
 import java.io.EOFException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +59,18 @@ class JoinedTransactionsTest {
                     Repository.class, new TransactionInterceptor(manager, new MatchAlwaysTransactionAttributeSource()));
             factory.addAdvice((MethodInterceptor) call -> ((Callable<?>) call.getArguments()[0]).call());
             return (Repository) factory.getProxy();
+        }
+    }
+
+    static class Teller {
+        Ledger ledger = context.getBean(Ledger.class);
+        final List<String> notes = new ArrayList<>();
+
+        @Checkpointed
+        void fail(Runnable work) {
+            notes.add("begun");
+            work.run();
+            throw new IllegalStateException();
         }
     }
 
@@ -135,7 +149,7 @@ class JoinedTransactionsTest {
     @BeforeAll
     static void start() {
         context = new AnnotationConfigApplicationContext(
-                Transactions.class, Rows.class, ReknitAutoConfiguration.class, Ledger.class);
+                Transactions.class, Rows.class, ReknitAutoConfiguration.class, Ledger.class, Unrelated.class);
     }
 
     @AfterAll
@@ -293,6 +307,16 @@ class JoinedTransactionsTest {
     void generatedClient_passesTheFailureOn() throws Exception {
         proxy.post(() -> context.getBean(Repository.class).save(conflictsOnce()));
         assertOutcome(2, 1);
+    }
+
+    @Test
+    void rollbackOfAnObjectWithAProxy_leavesOtherBeansAlone() {
+        Teller teller = new Teller();
+        assertThatThrownBy(() ->
+                        teller.fail(() -> context.getBean(Unrelated.class).count.incrementAndGet()))
+                .isExactlyInstanceOf(IllegalStateException.class);
+        assertThat(teller.notes).isEmpty();
+        assertThat(context.getBean(Unrelated.class).count).hasValue(1);
     }
 
     @Test
