@@ -60,6 +60,14 @@ public abstract class MessageSuite extends DeskFixture {
         assertThat(summary("approve", "k"))
                 .extracting(Summary::activity, Summary::step, Summary::owner)
                 .containsExactly(Activity.RECEIVING, "approval", "");
+        assertThat(environment.view().methods())
+                .filteredOn(each -> each.method().startsWith("approve"))
+                .singleElement()
+                .satisfies(each -> assertThat(each.numbers().entrySet())
+                        .as("a wait is no failed call")
+                        .filteredOn(meter -> meter.getKey().contains("exceptionThrown"))
+                        .isNotEmpty()
+                        .allMatch(meter -> meter.getValue() == 0));
         outage(Duration.ZERO);
         resume();
 

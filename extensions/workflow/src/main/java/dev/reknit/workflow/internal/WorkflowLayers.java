@@ -8,6 +8,7 @@ import dev.reknit.runtime.Layer;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.Run;
 import dev.reknit.runtime.WorkflowPolicies;
+import dev.reknit.workflow.RunState;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -56,6 +57,7 @@ public final class WorkflowLayers implements WorkflowPolicies {
 
     private static final class Outer implements Layer {
         private final Run run;
+        private boolean runsBody;
 
         Outer(Run run) {
             this.run = run;
@@ -73,6 +75,8 @@ public final class WorkflowLayers implements WorkflowPolicies {
                     } else {
                         run.answer(step.deliver());
                     }
+                } else {
+                    runsBody = true;
                 }
             } else if (operation.isWorkflow()) {
                 run.answer(Engines.call(operation, run.self(), run.arguments()));
@@ -89,6 +93,10 @@ public final class WorkflowLayers implements WorkflowPolicies {
                 } catch (Throwable failure) {
                     run.fail(failure);
                 }
+            } else if (runsBody && run.failure() instanceof Halt halt && halt.state == RunState.WAITING) {
+                // A wait must not count as a failed call. The execution knows that it has halted, and ignores the
+                // result.
+                run.succeed(Failures.zero(run.method().method().getReturnType()));
             }
             return PASS;
         }
