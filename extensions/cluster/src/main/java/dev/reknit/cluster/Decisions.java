@@ -92,6 +92,10 @@ final class Decisions {
         }
     }
 
+    long variant() {
+        return variant;
+    }
+
     long version() {
         return version;
     }

@@ -224,7 +224,7 @@ final class ObjectState {
             stop(place, failure);
         }
         haltedAt = nextPlace();
-        if (!isUsable()) {
+        if (stuck != null) {
             callers.abandon(replica);
         } else if (later.isEmpty()) {
             instance.unpin();
@@ -420,6 +420,12 @@ final class ObjectState {
             callers.abandon(replica);
             return null;
         }
+    }
+
+    /** Returns the variant of the instance, or else of the last caller; 0 if it is unknown. */
+    long variant() {
+        Replica replica = live == null ? null : live.get();
+        return replica == null ? decisions.variant() : replica.variant();
     }
 
     boolean isAffectedByVariants() {

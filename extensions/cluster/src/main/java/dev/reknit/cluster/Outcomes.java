@@ -160,7 +160,10 @@ final class Outcomes {
 
     /** An instance that was replaced meanwhile counts as halted, so that its successor is asked. */
     private boolean isHalted(ObjectState object, long place, boolean undecidedToo) {
-        return !state.test(object, each -> each.isPassive() || (!each.isBusy() && !each.isHalted(place, undecidedToo)));
+        return !state.test(object, each -> {
+            boolean awaitsRepair = undecidedToo && each.repaired() != null;
+            return each.isPassive() || !(each.isBusy() || awaitsRepair || each.isHalted(place, undecidedToo));
+        });
     }
 
     /** Takes the next step for a halted instance; returns false if there is none to take now. */
