@@ -13,8 +13,8 @@ import picocli.CommandLine.Spec;
         name = "breaker",
         mixinStandardHelpOptions = true,
         description = "Forces or resets a circuit breaker of a running application. `status` lists the"
-                + " breakers. A breaker appears with its first call; per-key and per-instance breakers are"
-                + " not listed.")
+                + " breakers. A breaker appears with its first call, or at the start for a Spring bean; per-key and"
+                + " per-instance breakers are not listed.")
 final class BreakerCommand implements Callable<Integer> {
     /** What can be done, with the operation of the bean. */
     enum State {

@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.reknit.Hedge;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.Timeout;
@@ -23,6 +24,10 @@ class BuildWarningsTest {
         @Transactional
         @Timeout(value = 1000, mode = TimeoutMode.ABANDON)
         public void abandoned() {}
+
+        @Transactional
+        @Hedge(delay = 100)
+        public void hedged() {}
 
         @Transactional
         @Redundant(alternates = "retried")

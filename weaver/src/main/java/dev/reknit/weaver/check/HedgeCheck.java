@@ -51,7 +51,7 @@ final class HedgeCheck implements Check {
                             "interrupts the slower attempt, which closes the channel in " + field
                                     + " for all who use it; open a channel for each call"));
         }
-        Transactions.around(subject)
+        Transactions.aroundAllAttempts(subject)
                 .ifPresent(transactional -> problems.warning(
                         subject,
                         "runs its second attempt on another thread, outside the transaction of " + transactional

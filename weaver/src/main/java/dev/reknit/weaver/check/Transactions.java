@@ -41,7 +41,7 @@ final class Transactions {
     }
 
     /** The simple name of the annotation, with its {@code @}; empty if there is no transaction around the method. */
-    static Optional<String> around(Subject subject) {
+    private static Optional<String> around(Subject subject) {
         MethodModel method = subject.guarded();
         List<ClassModel> types = new ArrayList<>(List.of(subject.type()));
         subject.hierarchy()

@@ -62,6 +62,7 @@ class CasesTest {
             "CircuitBreaker.window",
             "Classify.causes",
             "Classify.closeDiscarded",
+            "Classify.connectsOnce",
             "Hedge.budget",
             "Journaled.arguments",
             "Journaled.durability",

@@ -102,7 +102,9 @@ final class TestNests {
                 // While it is decided, none of its classes is saved: those of two nests may extend each other both
                 // ways.
                 saved(kin, known);
-                known = known.with(new SavedChoice(kin, index, this::isSaved, each -> "a.B,c.D").choose());
+                LibraryClasses libraries = new LibraryClasses(index, any -> true);
+                libraries.addApplication(name);
+                known = known.with(new SavedChoice(kin, index, this::isSaved, each -> "a.B,c.D", libraries).choose());
                 saved(kin, known);
             }
             savedNests.put(name, known);
