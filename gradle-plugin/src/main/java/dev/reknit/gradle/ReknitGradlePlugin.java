@@ -106,7 +106,7 @@ public final class ReknitGradlePlugin implements Plugin<Project> {
                     .builtBy(classes.getBuiltBy().toArray());
             classes.setFrom(woven);
         };
-        // Before the script can read the class path, and again after it may have been extended.
+        // Runs now, before the script can read the class path, and again below, after the script may have extended it.
         UnwovenKotlinClasses.excludeFromClassPath(project, sources);
         // Any plugin may add a compiler, and the script may read the folders right afterwards.
         project.getPlugins().all(any -> replace.run());

@@ -23,7 +23,10 @@ public interface WeaveSettings {
     @PathSensitive(PathSensitivity.RELATIVE)
     ConfigurableFileCollection getRules();
 
-    /** Whether checkpointed state logs its changes. If false, each call copies the state. Default: true. */
+    /**
+     * Whether checkpointed state records its changes in an undo log. If false, each call copies the state. Default:
+     * true.
+     */
     @Input
     Property<Boolean> getTracking();
 

@@ -38,26 +38,26 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     private PluginDescriptor plugin;
 
     /**
-     * The classes that are woven, by name: {@code com.acme.*} for a package and all below it, {@code com.acme.Foo}
-     * for a class and those nested in it. Slashes instead of dots are understood. Default: all classes.
+     * The classes to weave: {@code com.acme.*} for a package and its subpackages, {@code com.acme.Foo} for a class and
+     * its nested classes. Slashes may be used instead of dots. Default: all classes.
      */
     @Parameter
     private List<String> includes = List.of();
 
-    /** The classes that are not woven, written like {@code includes}; they win over {@code includes}. */
+    /** The classes to leave unwoven, in the syntax of {@code includes}. They take precedence over {@code includes}. */
     @Parameter
     private List<String> excludes = List.of();
 
     /**
      * Whether an error in an annotation fails the build; then no class is woven. If false, errors are logged as
-     * warnings, the members that have one stay as they are, and the rest is woven.
+     * warnings, the affected members stay unwoven, and everything else is woven.
      */
     @Parameter(property = "reknit.failOnError", defaultValue = "true")
     private boolean failOnError;
 
     /**
-     * Files of rules: policies for methods that are selected by pointcuts, see {@code docs/rules.md}. They come before
-     * {@code reknit.rules} in the project's folder and those on the class path, which need not be listed.
+     * Rule files, which apply policies to methods selected by pointcuts; see {@code docs/rules.md}. They are read
+     * before {@code reknit.rules} in the project's folder and on the class path, which are found automatically.
      */
     @Parameter(property = "reknit.rules")
     private List<File> rules = List.of();
@@ -67,25 +67,25 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     private boolean failOnWarning;
 
     /**
-     * Whether checkpointed classes, and those that their objects are made of, log what a checkpointed call changes. If
-     * false, the state is copied for each call.
+     * Whether checkpointed classes, and the classes of the objects that they refer to, record the changes of a
+     * checkpointed call in an undo log. If false, each call copies the state.
      */
     @Parameter(property = "reknit.tracking", defaultValue = "true")
     private boolean tracking;
 
-    /** Leaves all classes as they are. Classes that were woven by an earlier build stay woven. */
+    /** Skips weaving. Classes that were woven by an earlier build stay woven. */
     @Parameter(property = "reknit.skip", defaultValue = "false")
     private boolean skip;
 
     /**
-     * Where the weave report is written, as text and as JSON, and where the plugin keeps the unwoven
-     * classes for later builds. Give each execution of one goal its own.
+     * Where the weave report is written, as text and as JSON, and where the plugin keeps the unwoven classes for later
+     * builds. If a goal has several executions, give each its own directory.
      */
     @Parameter(property = "reknit.reportDirectory", defaultValue = "${project.build.directory}/reknit")
     @SuppressWarnings("NullAway.Init") // set by Maven
     private File reportDirectory;
 
-    /** The compiler plugin's: if false, only sources that changed are compiled. */
+    /** The compiler plugin's {@code useIncrementalCompilation} setting. If false, only changed sources are compiled. */
     @Parameter(defaultValue = "${maven.compiler.useIncrementalCompilation}", readonly = true)
     private @Nullable String incrementalCompilation;
 
@@ -94,13 +94,13 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
 
     abstract File classesDirectory();
 
-    /** Whether rules are expected to select something: those of a project are for what it delivers. */
+    /** Whether the goal weaves main classes. Only there is each rule expected to match something. */
     abstract boolean isForMainClasses();
 
     /** Where woven classes go; null for in place. */
     abstract @Nullable File outputDirectory();
 
-    /** What the classes see: directories and jars. */
+    /** Returns the class path of the classes to weave: directories and jars. */
     abstract List<String> classPath(MavenProject project) throws DependencyResolutionRequiredException;
 
     @Override
@@ -168,7 +168,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
         project.setContextValue(stateFile.toString(), selection);
     }
 
-    /** Distinguishes builds of one snapshot version, too. */
+    /** Returns a version string for the weaver that also distinguishes builds of the same snapshot version. */
     private String weaverVersion() throws IOException {
         StringBuilder version = new StringBuilder(plugin.getVersion());
         for (Artifact each : plugin.getArtifacts()) {
@@ -216,7 +216,10 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
                 .toList();
     }
 
-    /** Those of the same build, and jars of the same group: nobody else's would be woven by this plugin. */
+    /**
+     * Returns the dependencies that this plugin is expected to have woven: modules of the same build, and jars with the
+     * project's group ID.
+     */
     private Set<Path> otherModules(Directories directories) throws DependencyResolutionRequiredException {
         Set<Path> modules = new TreeSet<>();
         for (Path each : classPath(directories)) {

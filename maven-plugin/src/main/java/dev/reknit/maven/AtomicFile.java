@@ -10,11 +10,11 @@ import java.nio.file.attribute.FileTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes files so that a reader, and a build that is killed, finds the old content or the new one, never a
- * part. The content goes to a file beside it first, which then takes its place.
+ * Writes files atomically, through a temporary file in the same directory. A concurrent reader, or the build after a
+ * killed one, sees either the old or the new content.
  */
 final class AtomicFile {
-    /** How the names of unfinished files end; one that is left over came from a build that was killed. */
+    /** The suffix of temporary files. A leftover file comes from a build that was killed. */
     static final String UNFINISHED = ".reknit-part";
 
     private AtomicFile() {}
@@ -23,7 +23,7 @@ final class AtomicFile {
         write(file, content, null);
     }
 
-    /** Writes a file; a time of change other than null is given to it. */
+    /** Writes a file, and sets its modification time unless {@code modified} is null. */
     static void write(Path file, byte[] content, @Nullable FileTime modified) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         Path part = file.resolveSibling(file.getFileName() + UNFINISHED);

@@ -73,7 +73,10 @@ record DirectoryPass(
         return report.resolveSibling(report.getFileName() + suffix);
     }
 
-    /** Covers the reports, since a failed build replaces them without changing the state. */
+    /**
+     * Fingerprints the settings, the directories and the reports. The reports are included because a failed build
+     * replaces them without changing the state.
+     */
     private String fingerprint(String settings) throws IOException {
         StringBuilder all = new StringBuilder(settings).append(Fingerprint.of(directories));
         for (Path each : List.of(file(".txt"), file(".json"))) {

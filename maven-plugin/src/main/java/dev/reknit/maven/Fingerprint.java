@@ -55,7 +55,7 @@ final class Fingerprint {
         return jar + " " + Files.size(jar) + " " + Files.getLastModifiedTime(jar);
     }
 
-    /** Uses contents, because Maven rewrites unchanged classes and resources. */
+    /** Digests file contents rather than times, because Maven rewrites unchanged classes and resources. */
     private void addFolder(Path folder, boolean allResources) throws IOException {
         for (Map.Entry<String, Path> each : FileTrees.list(folder).entrySet()) {
             String name = each.getKey();

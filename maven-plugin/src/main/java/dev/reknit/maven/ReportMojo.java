@@ -43,7 +43,7 @@ public final class ReportMojo extends AbstractMojo {
     @SuppressWarnings("NullAway.Init") // set by Maven
     private File testClassesDirectory;
 
-    /** Files of rules, as for the goal {@code weave}. */
+    /** Rule files, as for the {@code weave} goal. */
     @Parameter(property = "reknit.rules")
     private List<File> rules = List.of();
 

@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests run as a part of the module that they test, and its declaration is about what it delivers. Woven tests may call more of the runtime,
- * and have objects that it must look into. The JVM of the tests is told so by options.
+ * Computes the JVM options for the woven tests of a named module. Tests run inside the module under test, whose
+ * declaration covers only the main classes. Woven tests may need more runtime modules, and the runtime may need
+ * reflective access to their packages.
  */
 final class TestModule {
     /** The property that Surefire and Failsafe read, and other plugins add to. */
@@ -22,14 +23,14 @@ final class TestModule {
     private TestModule() {}
 
     /**
-     * What the JVM of the tests has to be told; empty for nothing.
+     * Returns the options that the test JVM needs, possibly none.
      *
-     * @param needed what the woven tests call
-     * @param packages where they are
+     * @param needed the part of the runtime that the woven tests call
+     * @param packages the packages of the woven tests
      */
     static List<String> options(ModuleDeclaration module, RuntimePart needed, Set<String> packages) {
         List<String> options = new ArrayList<>();
-        // If the module needs nothing of the runtime, that is on the class path, which is open to all.
+        // If the module does not read the runtime, the runtime is on the class path and needs no options.
         if (module.reads(RuntimePart.POLICIES) && needed != RuntimePart.POLICIES) {
             if (!module.reads(needed)) {
                 String parts = Arrays.stream(RuntimePart.values())
@@ -45,16 +46,16 @@ final class TestModule {
         return options;
     }
 
-    /** Adds options to those that there are. */
+    /** Prepends options to the project's {@code argLine} property. */
     static void add(List<String> options, Properties project) {
         String before = project.getProperty(OPTIONS, "");
         project.setProperty(OPTIONS, (String.join(" ", options) + " " + before).strip());
     }
 
     /**
-     * What to say if the tests are started without the options.
+     * Returns a warning if Surefire's configuration would start the tests without the options.
      *
-     * @param configured what the POM has Surefire give to the JVM; null for nothing but the property
+     * @param configured the {@code argLine} in Surefire's configuration; null if it has none and uses the property
      */
     static Optional<String> unheeded(@Nullable String configured, List<String> options) {
         return configured == null || configured.contains("{" + OPTIONS + "}")

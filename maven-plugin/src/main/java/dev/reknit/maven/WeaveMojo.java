@@ -11,9 +11,7 @@ import org.apache.maven.plugins.annotations.ResolutionScope;
 import org.apache.maven.project.MavenProject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Weaves the project's classes. Wrong annotations fail the build, all of them listed.
- */
+/** Weaves the project's classes. Invalid annotations fail the build, which lists all of them. */
 @Mojo(
         name = "weave",
         defaultPhase = LifecyclePhase.PROCESS_CLASSES,
@@ -26,9 +24,9 @@ public final class WeaveMojo extends AbstractWeaveMojo {
     private File classesDirectory;
 
     /**
-     * Where woven classes are written. Default: in place. If it is another directory, all other files are copied
-     * to it, too, and those that vanish from {@code classesDirectory} vanish from it; packaging and tests
-     * must be pointed to it.
+     * Where woven classes are written. Default: in place. If this is another directory, all other files are copied
+     * there too, and files deleted from {@code classesDirectory} are deleted there. Configure packaging and tests to
+     * use that directory.
      */
     @Parameter(property = "reknit.outputDirectory")
     private @Nullable File outputDirectory;

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.aspectj.lang.JoinPoint;
 import org.jspecify.annotations.Nullable;
 
-/** What the aspect knows of one class: its guarded methods by the number that AspectJ has for their join points. */
+/** The advised methods of one class, indexed by AspectJ's join point ID. */
 final class AdvisedClass {
     private static final ClassValue<AdvisedClass> CLASSES = new ClassValue<>() {
         @Override
@@ -18,14 +18,16 @@ final class AdvisedClass {
 
     private boolean told;
 
-    /** Null where the method has not been called. Not volatile: a thread that sees a change late asks once more. */
+    /**
+     * An element is null until its method is first called. Not volatile: a stale read only falls back to {@code link}.
+     */
     private @Nullable AdvisedMethod[] methods = {};
 
     private AdvisedClass(Class<?> type) {
         lookup = lookup(type);
     }
 
-    /** A class in a module that is not open to this one shows what is public. */
+    /** Returns a private lookup, or a public one if the class's module is not open to this module. */
     static MethodHandles.Lookup lookup(Class<?> type) {
         try {
             return MethodHandles.privateLookupIn(type, MethodHandles.lookup());
@@ -34,7 +36,7 @@ final class AdvisedClass {
         }
     }
 
-    /** The method whose execution a join point is. */
+    /** Returns the advised method for an execution join point, linking it on first use. */
     static AdvisedMethod method(JoinPoint.StaticPart place) {
         AdvisedClass type = CLASSES.get(place.getSignature().getDeclaringType());
         @Nullable AdvisedMethod[] known = type.methods;
@@ -43,7 +45,7 @@ final class AdvisedClass {
         return method != null ? method : type.link(place);
     }
 
-    /** Says, once, what the class asks for that cannot be honoured. */
+    /** Reports, once per class, the annotations that AspectJ cannot support. */
     static void tell(JoinPoint.StaticPart place) {
         CLASSES.get(place.getSignature().getDeclaringType()).tell();
     }

@@ -17,14 +17,17 @@ import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.reflect.MethodSignature;
 import org.jspecify.annotations.Nullable;
 
-/** A method that the aspect surrounds: which guards its calls pass. Immutable. */
+/** An advised method and the guards that its calls pass through. Immutable. */
 final class AdvisedMethod {
     private static final AdvisedMethod UNGUARDED = new AdvisedMethod(null, null, null);
 
     private final @Nullable MethodGuard guard;
     private final @Nullable CheckpointedBody state;
 
-    /** The method if it is a workflow or a step. Replay needs recorded clocks and saveable classes, which aspects lack. */
+    /**
+     * The method if it is a workflow or a step, otherwise null. Calls that would have to be recorded are rejected:
+     * replay needs recorded clock reads and saveable classes, which an aspect cannot provide.
+     */
     private final @Nullable Method recorded;
 
     private final boolean workflow;
@@ -36,14 +39,14 @@ final class AdvisedMethod {
         this.state = state;
     }
 
-    /** Finds the guards of the method whose execution a join point is. */
+    /** Resolves the guards for a method's execution join point. */
     static AdvisedMethod link(MethodHandles.Lookup lookup, JoinPoint.StaticPart place) {
         MethodSignature signature = (MethodSignature) place.getSignature();
         String name = signature.getName();
         MethodType type = MethodType.methodType(signature.getReturnType(), signature.getParameterTypes());
         Method method = find(lookup.lookupClass(), name, type);
         if (method == null) {
-            // Reflection fails for a class that mentions one that is not there; the guard says so.
+            // Reflection fails if the class refers to a missing class; the guard reports that.
             return new AdvisedMethod(MethodGuard.of(lookup, name, type), null, null);
         }
         if (isNobodys(method)) {
@@ -72,18 +75,18 @@ final class AdvisedMethod {
                 }
             }
         } catch (LinkageError unreadable) {
-            // As if it were not there.
+            // Treated as if the method did not exist.
         }
         return null;
     }
 
-    /** Whether a compiler or a container wrote the method: then calls are guarded in the one that it stands for. */
+    /** Whether a compiler or container generated the method. If so, only the method that it delegates to is guarded. */
     private static boolean isNobodys(Method method) {
         Class<?> owner = method.getDeclaringClass();
         return method.isSynthetic() || GeneratedClasses.isContainerMade(owner.getName(), owner.isSynthetic());
     }
 
-    /** Makes a call. */
+    /** Runs a call through the method's guards. */
     @Nullable
     Object call(ProceedingJoinPoint point) throws Throwable {
         if (recorded != null && (workflow || WorkflowBody.isActive())) {

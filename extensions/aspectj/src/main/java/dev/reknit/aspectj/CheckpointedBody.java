@@ -5,9 +5,9 @@ import dev.reknit.runtime.state.CheckpointGate;
 import dev.reknit.runtime.state.Scope;
 import org.jspecify.annotations.Nullable;
 
-/** The state of the object around the body of a method; what {@link CheckpointGate} describes. */
+/** Runs a method body in a {@link CheckpointGate} scope, so that a failure rolls back the object's state. */
 record CheckpointedBody(CheckpointGate gate) {
-    /** A call whose attempts begin with saving the state. */
+    /** A call that opens a new checkpoint scope for each attempt. */
     record Call(CheckpointedBody body, JoinPointCall call) implements MethodGuard.Call {
         @Override
         public @Nullable Object self() {

@@ -13,8 +13,8 @@ import org.aspectj.lang.Signature;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link dev.reknit.Redundant} field, filled when it is first read by code that AspectJ has woven. Where that is not
- * possible, an error is logged once and the field stays as it is. Safe for use by several threads.
+ * A {@link dev.reknit.Redundant} field, initialized on its first read by code that AspectJ has woven. If initialization
+ * fails, an error is logged once and the field is left unchanged. Safe for use by several threads.
  */
 final class FilledField {
     private static final ClassValue<Map<String, FilledField>> FIELDS = new ClassValue<>() {
@@ -27,7 +27,7 @@ final class FilledField {
     private final RedundantField redundant;
     private final Site site;
 
-    /** Null where it cannot be filled. */
+    /** Null once initialization has failed. */
     private volatile @Nullable Field field;
 
     private FilledField(Class<?> owner, String name) {
@@ -55,7 +55,7 @@ final class FilledField {
     }
 
     /**
-     * Fills the field if it is empty.
+     * Initializes the field if it is null.
      *
      * @param owner the object; null for a static field
      */

@@ -4,7 +4,7 @@ import dev.reknit.runtime.MethodGuard;
 import org.aspectj.lang.ProceedingJoinPoint;
 import org.jspecify.annotations.Nullable;
 
-/** A call as AspectJ has it: the join point holds object, arguments and body. */
+/** Adapts an AspectJ join point, which holds the receiver, the arguments and the body, to a guarded call. */
 record JoinPointCall(ProceedingJoinPoint point) implements MethodGuard.Call {
     @Override
     public @Nullable Object self() {

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Annotations that AspectJ cannot honour, and why. */
+/** Detects and reports annotations that AspectJ weaving cannot support. */
 final class Refusals {
     private static final List<Class<? extends Annotation>> ON_CLASSES = List.of(
             Fallback.class,
@@ -54,7 +54,7 @@ final class Refusals {
 
     private Refusals() {}
 
-    /** Says once for a class which of its methods bear annotations that have no effect. */
+    /** Reports each method of a class whose annotations have no effect. Called once per class. */
     static void tell(Class<?> type) {
         if (GeneratedClasses.isContainerMade(type.getName(), type.isSynthetic())) {
             return;
@@ -67,11 +67,11 @@ final class Refusals {
                 reason(each).ifPresent(reason -> publish(each, reason));
             }
         } catch (LinkageError unreadable) {
-            // Reflection fails for a class that mentions one that is not there; its methods say so themselves.
+            // Reflection fails if the class refers to a missing class; each method's guard reports that.
         }
     }
 
-    /** Says that a file of rules that a class loader sees has no effect here. */
+    /** Reports a rule file that is visible to the class loader, because AspectJ weaving ignores rules. */
     static void tellOfRules(@Nullable ClassLoader loader) {
         if (loader != null && loader.getResource(RULES) != null) {
             Environment.system()
@@ -95,7 +95,7 @@ final class Refusals {
                         site, new UnsupportedOperationException(policies + " not possible by AspectJ: " + reason)));
     }
 
-    /** Why what a method bears, or its class for it, cannot be honoured; empty if it can, or there is nothing. */
+    /** Returns why the annotations that apply to a method are unsupported; empty if they are supported or absent. */
     static Optional<String> reason(Method method) {
         if (method.isSynthetic() || policies(method).findAny().isEmpty()) {
             return Optional.empty();
@@ -141,7 +141,9 @@ final class Refusals {
         return policies(method).anyMatch(each -> each != Checkpointed.class);
     }
 
-    /** The annotations that are for a method; those from elsewhere only where it has a body. */
+    /**
+     * Returns the annotations that apply to a method. For an abstract or native method, only its own annotations count.
+     */
     private static Stream<Class<? extends Annotation>> policies(Method method) {
         boolean bodiless = (method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) != 0;
         Declared declared = Declared.of(method);

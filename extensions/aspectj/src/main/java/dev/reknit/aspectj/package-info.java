@@ -1,6 +1,6 @@
 /**
- * The annotations of an application as join points of AspectJ, led into the runtime. Start reading at {@link
- * dev.reknit.aspectj.ReknitAspect}.
+ * Applies Reknit's annotations through AspectJ, by passing join points to the runtime. Start reading at
+ * {@link dev.reknit.aspectj.ReknitAspect}.
  */
 @NullMarked
 package dev.reknit.aspectj;

@@ -127,7 +127,10 @@ final class BucketStore implements RateLimitStore {
                 .build();
     }
 
-    /** Includes the rate, since a stored bucket keeps the one it was created with. A key may be a credential. */
+    /**
+     * Returns the bucket's ID. It includes the rate, because a stored bucket keeps its initial configuration. The key
+     * is hashed, because it may be a credential.
+     */
     private static String id(PermitRequest request) {
         String key = request.key().isEmpty()
                 ? ""

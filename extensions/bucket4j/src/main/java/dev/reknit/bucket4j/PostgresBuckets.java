@@ -61,7 +61,7 @@ final class PostgresBuckets {
         }
     }
 
-    /** Begins a transaction that the server ends if this process falls silent while it holds the lock of a row. */
+    /** Begins a transaction that the server aborts if this process stalls while it holds a row lock. */
     private Connection connect() throws SQLException {
         Connection connection = pool.getConnection();
         try (Statement statement = connection.createStatement()) {
@@ -83,7 +83,10 @@ final class PostgresBuckets {
         }
     }
 
-    /** Looks first, because creating needs a privilege even if the table exists. The lock orders concurrent starts. */
+    /**
+     * Creates the table if it is absent. Checks first, because {@code create table if not exists} needs a privilege
+     * even if the table exists. The advisory lock serializes processes that start concurrently.
+     */
     private static void createTable(Statement statement) throws SQLException {
         statement.execute("do $$ begin if to_regclass('" + TABLE + "') is null then"
                 + " perform pg_advisory_xact_lock(hashtext('" + TABLE + "'));" + " create table if not exists " + TABLE

@@ -31,7 +31,7 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
     private final CoroutineContext context;
     private Environment.Binding resources = () -> {};
 
-    /** Whether a policy has cancelled it. Only that keeps the function from starting. */
+    /** Whether a policy has cancelled this attempt. No other cancellation prevents the function from starting. */
     private volatile boolean abandoned;
 
     AttemptStage(Caller caller, SuspendedCall call, CoroutineContext inherited) {
@@ -85,7 +85,7 @@ final class AttemptStage extends CompletableFuture<@Nullable Object> implements 
         bindings.end();
         resources.close();
         caller.ended(this, value, failure);
-        Reference.reachabilityFence(call); // Retries that gave up within it refer to it weakly.
+        Reference.reachabilityFence(call); // Nested retries that gave up refer to the call only weakly.
     }
 
     boolean mayReturnNull() {

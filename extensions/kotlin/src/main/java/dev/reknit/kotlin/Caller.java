@@ -28,14 +28,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Those jobs are not children of the caller's, which would then have to wait for attempts that have timed out.
  * Cancellation is forwarded instead. It reaches the policies only after the running attempts have ended, so locks and
- * permits are held during their cleanup, and before their {@code CancellationException} does, so it never counts as a
- * failure. Any other outcome of an attempt counts as usual, but no further attempt starts. Thread-safe.
+ * permits stay held during cleanup. It also reaches them before the attempts' {@code CancellationException}, which
+ * therefore never counts as a failure. Any other outcome of an attempt counts as usual, but no further attempt starts.
+ * Thread-safe.
  */
 final class Caller {
     private final Continuation<@Nullable Object> continuation;
     private final CoroutineContext context;
 
-    /** A child of the caller's job, which completes when that is cancelled. */
+    /** A child of the caller's job; it completes when the caller is cancelled. */
     private final CompletableJob watcher;
 
     private final List<AttemptStage> running = new ArrayList<>(2);
@@ -65,7 +66,8 @@ final class Caller {
             make(call);
             return;
         }
-        // An unconfined coroutine runs on the stack of whoever resumed it, whose locks and deadline are not its own.
+        // An unconfined coroutine runs on the stack of the code that resumed it, and must not inherit that code's locks
+        // or deadline.
         Lease.without(() -> {
             try (Environment.Binding withoutDeadline = SuspendedCall.hideDeadline();
                     Environment.Binding withOwnState = enclosing == null ? () -> {} : enclosing.enter()) {
@@ -103,7 +105,10 @@ final class Caller {
         return failure != null ? ResultKt.createFailure(failure) : returnsUnit ? Unit.INSTANCE : value;
     }
 
-    /** A cancelled caller still gets an attempt that need not wait, because the function may be its cleanup. */
+    /**
+     * Starts an attempt. Even a cancelled caller gets a first attempt if no policy delays it, because the function may
+     * be part of the caller's cleanup.
+     */
     private CompletionStage<?> launch(SuspendedCall call) {
         AttemptStage attempt = new AttemptStage(this, call, context);
         CancellationException cause;
@@ -159,7 +164,7 @@ final class Caller {
         dispatch(this::finishCancellation);
     }
 
-    /** Returns whether the outcome of the policies is delivered at once, which it is unless the caller is cancelled. */
+    /** Claims the right to resume the caller with the policies' outcome. Returns false if the caller is cancelled. */
     private synchronized boolean claim() {
         resumed |= cancellation == null;
         return cancellation == null;

@@ -43,7 +43,7 @@ final class ValueClasses {
         if (box == null || (value != null && !box.getParameterTypes()[0].isInstance(value))) {
             return value;
         }
-        // Null and a box may each be the result itself or the content of one.
+        // Null or a boxed value is ambiguous: it may be the result itself, or the unboxed content of the result.
         boolean ambiguous = value == null || call.valueType().isInstance(value);
         Method function = call.method();
         boolean unboxed = !ambiguous || (!isNullable(function) && !BRIDGED.test(function));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A span that failed has the tags {@code error} and {@code error.type}, both with the class of the failure. The
- * tracer does not get the failure itself: it would make a span event of it, with a message that may have secrets.
+ * exception itself is not passed to the tracer, which would record its message, and that may contain secrets.
  */
 public final class MicrometerTracing implements Tracing {
     private final Tracer tracer;

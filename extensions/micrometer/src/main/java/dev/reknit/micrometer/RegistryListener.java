@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Registers each meter once there is one, and removes it when it is gone. */
+/** Mirrors Reknit's meters in a Micrometer registry as they are added and removed. */
 final class RegistryListener implements MeterListener {
-    /** A filter of the registry may choose others, or percentiles. */
+    /** The default histogram buckets. A registry's {@code MeterFilter} may configure other buckets or percentiles. */
     private static final Duration[] BUCKETS = ExportedHistograms.BUCKETS.toArray(Duration[]::new);
 
     private final MeterRegistry registry;

@@ -17,8 +17,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * meters.bindTo(registry);
  * }</pre>
  *
- * <p>Counters and gauges are read when the registry is; durations go into timers with buckets. While it is bound, calls
- * that succeed at once are counted, too. Safe for use by several threads.
+ * <p>Counters and gauges are sampled when the registry is read; durations are recorded in timers with histogram
+ * buckets. While a registry is bound, calls that succeed on the first attempt are counted too. Safe for use by several
+ * threads.
  */
 public final class ReknitMeters implements MeterBinder, AutoCloseable {
     private final Metrics metrics;
@@ -34,8 +35,8 @@ public final class ReknitMeters implements MeterBinder, AutoCloseable {
     /**
      * Creates a binder for the meters of an environment.
      *
-     * @param tags are added to those of each meter
-     * @param successes whether calls that succeed at once are counted, and times measured
+     * @param tags additional tags for every meter
+     * @param successes whether to count calls that succeed on the first attempt, and to measure durations
      */
     public ReknitMeters(Environment environment, Iterable<Tag> tags, boolean successes) {
         this.metrics = environment.metrics();

@@ -5,7 +5,7 @@ import io.micrometer.context.ContextSnapshot;
 import io.micrometer.context.ContextSnapshotFactory;
 
 /**
- * Carries what is registered for Micrometer's context propagation, such as the current observation.
+ * Propagates the thread-locals registered with Micrometer Context Propagation, such as the current observation.
  *
  * @hidden Internal; not part of the API.
  */

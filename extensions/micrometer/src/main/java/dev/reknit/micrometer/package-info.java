@@ -1,4 +1,4 @@
-/** Reknit's meters in a registry of Micrometer. Start reading at {@link dev.reknit.micrometer.ReknitMeters}. */
+/** Exports Reknit's meters to a Micrometer registry. Start reading at {@link dev.reknit.micrometer.ReknitMeters}. */
 @NullMarked
 package dev.reknit.micrometer;
 

@@ -85,7 +85,7 @@ final class Definition {
         return !onMethod.isEmpty() || !onClass.isEmpty();
     }
 
-    /** Returns whether the application asks for policies here. Those of a class cover only its business methods. */
+    /** Returns whether policies are declared for this method. Class-level policies cover only business methods. */
     boolean isDeclared() {
         return hasAnnotations()
                 && !method().isSynthetic()
@@ -183,7 +183,10 @@ final class Definition {
         }
     }
 
-    /** Lists keys, strongest first. They name the bean class, or a superclass up to the one with the annotation. */
+    /**
+     * Returns the configuration keys in order of precedence. A key may name the bean class, or any superclass up to the
+     * one that declares the annotation.
+     */
     private List<String> keys(Class<? extends Annotation> type, String attribute, List<String> levels) {
         Class<?> source = onMethod.containsKey(type)
                 ? method().getDeclaringClass()

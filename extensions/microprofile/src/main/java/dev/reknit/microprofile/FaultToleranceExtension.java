@@ -115,12 +115,15 @@ public class FaultToleranceExtension implements Extension {
         operations.values().forEach(each -> each.values().forEach(Operation::close));
     }
 
-    /** Returns the operations of a class, to which the interceptor adds those that it has had to {@link #discover}. */
+    /** Returns the mutable map of a class's operations. The interceptor adds entries through {@link #discover}. */
     Map<Method, Operation> operationsOf(Class<?> bean) {
         return operations.computeIfAbsent(bean, any -> new ConcurrentHashMap<>());
     }
 
-    /** Creates the operation of an object that is no managed bean, of a bridge method, or of a call during deployment. */
+    /**
+     * Creates an operation on demand: for an object that is not a managed bean, for a bridge method, or for a call made
+     * during deployment.
+     */
     Operation discover(Class<?> bean, Method called, BeanManager beans) {
         Method written = called.isBridge() ? Generics.bridged(called) : called;
         for (Class<?> each : List.of(bean, written.getDeclaringClass())) {

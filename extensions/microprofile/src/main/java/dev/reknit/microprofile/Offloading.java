@@ -27,7 +27,7 @@ final class Offloading {
     private final BeanManager beans;
     private final Bean<?> requestController;
 
-    /** No caller waits for these attempts, so their number needs a limit. It is the method's own. */
+    /** The worker threads of this method alone. The pool is bounded, because no waiting caller limits the attempts. */
     private final WorkerPool threads = new WorkerPool(
             "reknit-attempt-",
             WorkerPool.most(),
@@ -77,7 +77,7 @@ final class Offloading {
         return forward(stage, new CompletableFuture<>());
     }
 
-    /** Returns the method's result for the stage of a whole call. */
+    /** Converts the stage of the whole call to the result that the method returns to its caller. */
     Future<?> forCaller(CompletableFuture<?> call) {
         CompletableFuture<@Nullable Object> result = forward(call, new Result(call));
         return returnsStage ? result : new FlattenedFuture(result);

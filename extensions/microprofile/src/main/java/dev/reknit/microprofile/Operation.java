@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A bean's method with Reknit's counterparts of its MicroProfile annotations. Thread-safe. */
 final class Operation {
-    /** Each has all attributes of MicroProfile's annotation, under the same names. */
+    /** Maps each MicroProfile annotation to Reknit's, which has all its attributes under the same names. */
     private static final Map<Class<?>, Class<? extends Annotation>> COUNTERPARTS = Map.of(
             Fallback.class, dev.reknit.Fallback.class,
             Retry.class, dev.reknit.Retry.class,
@@ -35,7 +35,7 @@ final class Operation {
             Timeout.class, dev.reknit.Timeout.class,
             Bulkhead.class, dev.reknit.Bulkhead.class);
 
-    /** The largest that Reknit accepts. Applications write {@code Integer.MAX_VALUE} to mean no limit. */
+    /** The largest bulkhead size that Reknit accepts. Applications write {@code Integer.MAX_VALUE} to mean no limit. */
     private static final int MAX_BULKHEAD = 1_000_000;
 
     private final InterceptedMethod guarded;

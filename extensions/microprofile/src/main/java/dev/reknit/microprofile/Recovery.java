@@ -22,7 +22,7 @@ sealed interface Recovery permits MethodRecovery, HandlerRecovery {
                 : new MethodRecovery(fallback.fallbackMethod(), definition);
     }
 
-    /** Returns its name in events. */
+    /** Returns the name that identifies this fallback in events. */
     String name();
 
     /** Returns the result that replaces a failure. */

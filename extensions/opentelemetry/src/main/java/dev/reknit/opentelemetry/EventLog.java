@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Events as log records with a name, in the span in which they happened. */
+/** Emits events as named log records, each linked to the span in which it occurred. */
 final class EventLog implements OccurrenceListener {
     static final String SCOPE = "dev.reknit";
 
-    /** Of the events that have one, how their failure is read. */
+    /** The accessor of each event type's {@code Throwable} component, if it has one. */
     private static final ClassValue<Optional<Method>> FAILURE = new ClassValue<>() {
         @Override
         protected Optional<Method> computeValue(Class<?> type) {
@@ -74,7 +74,7 @@ final class EventLog implements OccurrenceListener {
         }
     }
 
-    /** Of the kind, less the topic: {@code opened} for {@code CIRCUIT_BREAKER_OPENED}. */
+    /** Returns the event's kind without its topic prefix: {@code opened} for {@code CIRCUIT_BREAKER_OPENED}. */
     private static String name(Event event) {
         String kind = event.kind().name().toLowerCase(Locale.ROOT);
         String topic = event.topic();

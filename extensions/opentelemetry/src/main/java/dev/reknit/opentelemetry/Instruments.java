@@ -18,8 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * An instrument for each type of meter, whose callback reads all meters of the type. Kinds, units and buckets are those of
- * MicroProfile Fault Tolerance 4.1.
+ * Creates one OpenTelemetry instrument per meter type. Counters and gauges read all meters of their type in a callback.
+ * Kinds, units and buckets are those of MicroProfile Fault Tolerance 4.1.
  */
 final class Instruments implements MeterListener {
     private static final double NANOS = 1e9;
@@ -56,7 +56,7 @@ final class Instruments implements MeterListener {
         Consumer<ObservableLongMeasurement> reading =
                 to -> meters.forEach((meter, attributes) -> to.record(meter.value(), attributes));
         String unit = type.unit() == Unit.NANOSECONDS ? "nanoseconds" : "";
-        // The time in a state only grows.
+        // The time that a breaker has spent in a state only grows, so it is exported as a counter.
         switch (type.equals(Catalogue.BREAKER_STATE) ? MeterType.Kind.COUNTER : type.kind()) {
             case COUNTER ->
                 endings.add(telemetry
@@ -95,7 +95,7 @@ final class Instruments implements MeterListener {
         }
     }
 
-    /** Nothing is read any more. */
+    /** Unregisters the callbacks of all instruments. */
     void close() {
         endings.forEach(Runnable::run);
         endings.clear();

@@ -39,24 +39,27 @@ public final class ReknitTelemetry implements AutoCloseable {
             this.telemetry = telemetry;
         }
 
-        /** Whether there is a span for each attempt of a call whose first attempt failed. */
+        /** Sets whether to create a span for each attempt of a call whose first attempt failed. */
         public Builder spans(boolean wanted) {
             return spans(wanted ? Tracing.Spans.RETRIED : Tracing.Spans.NONE);
         }
 
-        /** Which calls have spans. */
+        /** Selects the calls for which spans are created. */
         public Builder spans(Tracing.Spans wanted) {
             spans = wanted;
             return this;
         }
 
-        /** Whether events are log records; to be switched off where the log goes to OpenTelemetry anyway. */
+        /**
+         * Sets whether to export events as log records. Disable this if the application log already goes to
+         * OpenTelemetry.
+         */
         public Builder events(boolean wanted) {
             events = wanted;
             return this;
         }
 
-        /** Whether there are metrics; to be switched off where Micrometer has them. */
+        /** Sets whether to export metrics. Disable this if Micrometer already exports them. */
         public Builder metrics(boolean wanted) {
             metrics = wanted;
             return this;

@@ -10,7 +10,7 @@ import io.opentelemetry.context.Context;
  */
 public final class TelemetryCarrier implements ContextCarrier {
     @Override
-    @SuppressWarnings("MustBeClosedChecker") // by whoever restores it
+    @SuppressWarnings("MustBeClosedChecker") // closed by the code that restores the context
     public Captured capture() {
         Context context = Context.current();
         return () -> context.makeCurrent()::close;

@@ -6,8 +6,9 @@ import io.opentelemetry.api.GlobalOpenTelemetry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins by itself where the program has a global OpenTelemetry, unless the system property {@code reknit/telemetry} is
- * {@code false}. It gives way to what the program starts, before or later, so that nothing is told twice.
+ * Starts exporting automatically if the application has a global OpenTelemetry, unless the system property
+ * {@code reknit/telemetry} is {@code false}. An export that the application starts itself, earlier or later, replaces
+ * the automatic one, so that nothing is exported twice.
  *
  * @hidden Internal; not part of the API.
  */

@@ -7,14 +7,14 @@ import io.opentelemetry.context.Context;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the spans of guarded calls to OpenTelemetry. */
+/** Exports the spans of guarded calls to OpenTelemetry. */
 record TelemetryTracing(Tracer tracer) implements Tracing {
     @Override
     public Parent current() {
         return new Within(tracer, Context.current());
     }
 
-    /** The span of a context. */
+    /** Adapts the span that an OpenTelemetry context holds. */
     private record Within(Tracer tracer, Context context) implements Tracing.Span {
         @Override
         public Tracing.Span child(String name, Instant start) {

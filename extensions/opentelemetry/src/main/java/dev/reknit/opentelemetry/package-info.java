@@ -1,6 +1,6 @@
 /**
- * Spans for attempts, events and metrics for OpenTelemetry. Start reading at {@link
- * dev.reknit.opentelemetry.ReknitTelemetry}.
+ * Exports attempt spans, events and metrics to OpenTelemetry. Start reading at
+ * {@link dev.reknit.opentelemetry.ReknitTelemetry}.
  */
 @NullMarked
 package dev.reknit.opentelemetry;

@@ -10,8 +10,9 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /**
- * Has each subscription to a {@link Flux} guarded until its first element is there. What was handed on cannot be taken back, so from then on
- * the subscriber has the stream as it is, with its failures. Permits and locks are kept until it ends.
+ * Guards each subscription to a {@link Flux} until its first element arrives. An emitted element cannot be retracted,
+ * so the rest of the stream, including any failure, reaches the subscriber unchanged. Permits and locks are held until
+ * the stream ends.
  *
  * @hidden Internal; not part of the API.
  */
@@ -31,7 +32,10 @@ public final class FluxResult implements DeferredResult<Flux<Object>> {
         return Flux.deferContextual(context -> new Attempts(Context.of(context)).flux(call));
     }
 
-    /** The streams that the attempts of one call have opened: several if there were retries, or two that race. */
+    /**
+     * The streams opened by the attempts of one call. There are several after retries, or when attempts run
+     * concurrently.
+     */
     private static final class Attempts {
         private final Context context;
         private final Deque<OpenedStream> opened = new ConcurrentLinkedDeque<>();
@@ -62,7 +66,10 @@ public final class FluxResult implements DeferredResult<Flux<Object>> {
             return stream == null ? null : stream.whole();
         }
 
-        /** A policy may have answered by an element of its own. */
+        /**
+         * Returns the stream that began with an element, or just the element if a policy such as a fallback supplied
+         * it.
+         */
         private Flux<Object> streamOf(@Nullable Object element) {
             OpenedStream stream = beganWith(element);
             keep(stream);
@@ -71,7 +78,9 @@ public final class FluxResult implements DeferredResult<Flux<Object>> {
                     : Mono.justOrEmpty(element).flux();
         }
 
-        /** The latest stream that began with an element: earlier ones were rejected. */
+        /**
+         * Returns the latest stream that began with this element, or null. Earlier matches were rejected by a policy.
+         */
         private @Nullable OpenedStream beganWith(@Nullable Object element) {
             return opened.stream()
                     .filter(each -> each.beganWith(element))

@@ -5,8 +5,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /**
- * Has each subscription to a {@link Mono} guarded: an attempt calls the method and subscribes to what it returns. Cancelling the
- * subscription cancels the attempt that is going on.
+ * Guards each subscription to a {@link Mono}. An attempt calls the method and subscribes to its result. Cancelling the
+ * subscription cancels the running attempt.
  *
  * @hidden Internal; not part of the API.
  */

@@ -12,11 +12,11 @@ import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
- * A stream of which one element was asked for, so that it is known whether the attempt succeeded. A subscriber then gets
- * that element and all that follow, as fast as it asks for them. To be subscribed to once.
+ * A stream whose first element is prefetched to find out whether the attempt succeeded. Its single subscriber then
+ * receives that element and all later ones, subject to backpressure.
  *
- * <p>Between the first element and the subscriber's first request nothing else was asked for, so only the end of the stream can come, and
- * is kept. Safe for use by several threads.
+ * <p>There is no outstanding demand between the first element and the subscriber's first request, so only a terminal
+ * signal can arrive then, and it is buffered. Safe for use by several threads.
  */
 final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, Subscription {
     private final Context context;
@@ -49,22 +49,28 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
         });
     }
 
-    /** Completes when the stream has ended in whatever way, before the subscriber is told; cancelling it cancels the stream. */
+    /**
+     * Returns a stage that completes when the stream terminates or is cancelled, before the subscriber is notified.
+     * Cancelling the stage cancels the stream.
+     */
     CompletableFuture<?> whole() {
         return whole;
     }
 
-    /** Whether no call can have a use for it any more. */
+    /** Whether the stream was cancelled or failed before its first element, so that no call can use it. */
     boolean isDiscarded() {
         return first.isCompletedExceptionally() || cancelled.get();
     }
 
-    /** Completes with the first element, with null if there is none, or as the stream fails; cancelling it cancels the stream. */
+    /**
+     * Returns a stage that completes with the first element, with null if the stream is empty, or with the stream's
+     * failure. Cancelling the stage cancels the stream.
+     */
     CompletableFuture<@Nullable Object> first() {
         return first;
     }
 
-    /** Whether its first element was this very object, or there is none if it is null. */
+    /** Whether the first element is identical to {@code value}. Null matches an empty stream. */
     boolean beganWith(@Nullable Object value) {
         return first.isDone() && !isDiscarded() && element == value;
     }
@@ -165,7 +171,7 @@ final class OpenedStream implements CoreSubscriber<Object>, Publisher<Object>, S
         }
     }
 
-    /** Hands on the first element, and the end if that has come; how many others may follow. */
+    /** Emits the first element, and the terminal signal if it has arrived. Returns the remaining demand. */
     private long handFirst(Subscriber<? super Object> to, long count) {
         to.onNext(Objects.requireNonNull(element));
         boolean over;

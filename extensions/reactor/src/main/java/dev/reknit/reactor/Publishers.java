@@ -17,7 +17,7 @@ public final class Publishers {
     private Publishers() {}
 
     /** Guards a {@code Mono} until it completes. */
-    @SuppressWarnings("unchecked") // elements are handed on as they are
+    @SuppressWarnings("unchecked") // elements pass through unchanged
     public static <T> Mono<T> guard(Guard guard, Mono<T> source) {
         return (Mono<T>) new MonoResult().defer(call(guard, (Mono<Object>) source));
     }

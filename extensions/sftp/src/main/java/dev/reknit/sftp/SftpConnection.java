@@ -29,8 +29,8 @@ import org.apache.sshd.sftp.client.SftpClientFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One login at a server whose key is known. It uses what the address names, and no configuration, key or agent of the
- * user besides. For one thread at a time.
+ * An SFTP session with a server whose host key is known. It uses only the files that the address names, never the
+ * user's SSH configuration, default keys or agent. Not thread-safe.
  */
 record SftpConnection(SshClient client, SftpClient sftp) {
     static final String KEY = "key";
@@ -40,7 +40,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
     private static final int PORT = 22;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** Throws an IllegalArgumentException if nobody could log in with an address. */
+    /** Throws {@link IllegalArgumentException} if the address is incomplete or names a file that cannot be read. */
     static void check(SiteAddress address) {
         URI uri = address.uri();
         if (uri.getHost() == null || uri.getUserInfo() == null || uri.getPath().isEmpty()) {
@@ -79,7 +79,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
         client.setHostConfigEntryResolver(HostConfigEntryResolver.EMPTY);
         CoreModuleProperties.NIO_WORKERS.set(client, 1);
         CoreModuleProperties.TCP_NODELAY.set(client, true);
-        CoreModuleProperties.IDLE_TIMEOUT.set(client, TIMEOUT); // Also how long an answer is waited for.
+        CoreModuleProperties.IDLE_TIMEOUT.set(client, TIMEOUT); // Also the response timeout.
         try {
             preferKnownKeys(client, knownHosts, uri.getHost(), port);
             identify(client, address);
@@ -101,7 +101,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
         }
     }
 
-    /** A server has keys of several types, and shows the first that is asked for. */
+    /** Prefers the key types in the known-hosts file: a server presents the first requested type that it has. */
     private static void preferKnownKeys(SshClient client, Path knownHosts, String host, int port) throws IOException {
         Set<String> types = KnownHostEntry.readKnownHostEntries(knownHosts).stream()
                 .filter(each -> each.isHostMatch(host, port))
@@ -112,7 +112,7 @@ record SftpConnection(SshClient client, SftpClient sftp) {
                 .toList());
     }
 
-    /** With a key, the password is that of the key. */
+    /** Configures the credentials. If the address names a key, the password is that key's passphrase. */
     private static void identify(SshClient client, SiteAddress address) throws IOException {
         Path passwordFile = address.file(PASSWORD);
         String password = passwordFile == null

@@ -23,9 +23,9 @@ import org.apache.sshd.sftp.common.SftpException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A site in a folder of an SFTP server. An object is written under another name and renamed, which by the protocol
- * fails if the name is taken. It is forced to the disk if the server can do that, as OpenSSH can. Each thread that is at
- * work has a connection, so that large files do not hold up the log.
+ * A site in a folder of an SFTP server. An object is written under a temporary name and then renamed; the protocol
+ * makes the rename fail if the name exists. The file is fsynced if the server supports that, as OpenSSH does. Each
+ * active thread has its own connection, so that large files do not delay the journal.
  */
 final class SftpSite implements Site {
     private static final int OWNER_ONLY = 0700;
@@ -79,14 +79,17 @@ final class SftpSite implements Site {
             }
             throw exists(folder) ? refused : Site.folderIsGone(refused);
         }
-        // The protocol cannot force a folder; journaling file systems write the new name with the file.
+        // SFTP cannot fsync a folder; journaling file systems make the new name durable when the file is fsynced.
         return run(sftp -> {
             force(sftp, folder + name);
             return true;
         });
     }
 
-    /** Atomic on servers with OpenSSH's extension for it. Others lose the old object only once the new one is written. */
+    /**
+     * Replaces an object, atomically if the server has OpenSSH's POSIX rename extension. On other servers, the old
+     * object is deleted only after the new one has been written.
+     */
     @Override
     public void replace(String name, byte[] bytes) throws IOException {
         String unfinished = Site.unfinished(name);
