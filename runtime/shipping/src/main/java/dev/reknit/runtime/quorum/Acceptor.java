@@ -9,8 +9,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of one member. A plain store runs no code, so each program applies them itself, by compare-and-set (as in
- * Chockler and Malkhi, "Active Disk Paxos with infinitely many processes", PODC 2002). Safe for use by several threads.
+ * The Paxos acceptor for one member. A member is passive storage, so each client runs the acceptor logic itself, using
+ * compare-and-set (as in Chockler and Malkhi, "Active Disk Paxos with infinitely many processes", PODC 2002). Safe for
+ * use by several threads.
  */
 final class Acceptor {
     static final int MOST_NAMES = 10_000;
@@ -40,14 +41,15 @@ final class Acceptor {
         }
     }
 
-    /** Null if something has changed, by this attempt or another, and is to be looked at anew. */
+    /** Returns null if this or a concurrent attempt has changed the store, so that the request must be retried. */
     private @Nullable Reply attempt(Request request) throws IOException {
         Stored stored = readRoll();
         Roll roll = stored.roll;
         Membership theirs = request.membership();
         Membership ours = roll.membership();
         if (request.step() == Step.ENLIST && roll.incarnation() == 0) {
-            // Drawn here, not by the sender: a request that comes twice must not give a wiped store its old name.
+            // The incarnation is generated here, not by the sender: a duplicated request must not give a wiped store
+            // its old identity.
             store.prepare();
             return change(stored, new Roll(draw(), ours, roll.cells()));
         }
@@ -104,7 +106,10 @@ final class Acceptor {
         return new Register(ballot, ballot, request.value(), since);
     }
 
-    /** Names and membership are in one cell: whoever brings a new membership sees each name that an older one can use. */
+    /**
+     * Allocates a cell for a new register. Register names and the membership share one cell, so a proposer that
+     * installs a new membership sees every name that an older membership can still use.
+     */
     private @Nullable Reply enrol(String name, Stored stored) throws IOException {
         boolean changesMembers = name.equals(Reconfiguration.REGISTER)
                 || stored.roll.membership().isJoint();

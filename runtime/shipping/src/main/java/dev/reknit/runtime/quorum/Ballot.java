@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.Comparator;
 
 /**
- * The rank of one attempt to change a register.
+ * A Paxos ballot number, which orders the attempts to change a register.
  *
- * @param epoch of the membership that it was made in
- * @param draw at random, so that no two attempts have the same rank
+ * @param epoch the epoch of the membership in which the attempt was made
+ * @param draw a random tie-breaker, so that no two attempts have the same ballot
  */
 record Ballot(long epoch, long round, long draw) implements Comparable<Ballot> {
     static final Ballot NONE = new Ballot(0, 0, 0);

@@ -17,22 +17,23 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cells in a folder, without locks: a process that is paused would hold those of all members at once.
+ * Stores cells in a folder. It uses no file locks, because a paused process would hold those of all members at once.
  *
- * <p>A cell is a folder. It has a file for its content, whose name is never used again, and an empty one of the same
- * name with {@code .head}. A writer adds its content and renames the head; of several, only one finds the old name.
+ * <p>Each cell is a folder with a content file, whose name is never reused, and an empty marker file of the same name
+ * plus {@code .head}. A writer creates a new content file and then renames the marker. Among concurrent writers, only
+ * one rename finds the old name, which makes this a compare-and-set.
  */
 final class FolderMemberStore implements MemberStore {
     private static final String HEAD = ".head";
     private static final Pattern CONTENT = Pattern.compile("(\\d+)-\\p{XDigit}+");
 
-    /** A listing may miss a file that is being renamed. */
+    /** The maximum number of times to list a cell: a listing may miss a file that is being renamed. */
     private static final int LOOKS = 100;
 
     private final Path folder;
     private final SecureRandom random = new SecureRandom();
 
-    /** By cell, a version that is known to be there after a crash. */
+    /** For each cell, the last version known to be durable. */
     private final Map<Long, String> synced = new ConcurrentHashMap<>();
 
     private record Version(String name, byte[] bytes) {}
@@ -103,7 +104,7 @@ final class FolderMemberStore implements MemberStore {
         return true;
     }
 
-    /** No folder can take the name of one that has files. */
+    /** Creates a cell unless it exists. This is atomic, because renaming onto a non-empty folder fails. */
     private boolean create(Path cell, byte[] bytes) throws IOException {
         String name = name(1);
         Path unborn = Files.createDirectory(folder.resolve(name + ".tmp"));
@@ -138,7 +139,7 @@ final class FolderMemberStore implements MemberStore {
         return content.matches() ? Long.parseLong(content.group(1)) : Long.MAX_VALUE;
     }
 
-    /** That of the file system, so of the server if it is mounted. */
+    /** Returns the time of the file system, which for a network mount is the server's. */
     @Override
     public long millis() throws IOException {
         Path clock =

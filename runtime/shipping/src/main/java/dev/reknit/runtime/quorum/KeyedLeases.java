@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * keyed locks are hashed onto a fixed number of registers. Each lists only the leases that are held, and the highest
  * token that it has issued. Keys in one register do not exclude each other.
  *
- * <p>Every change resets the age of a register. A lease therefore records its remaining time, from which each change
- * subtracts the age. The ages are lower bounds of disjoint intervals, so a lease may end late but not early.
+ * <p>Every change resets the age of a register. Each lease therefore stores its remaining time, and every change
+ * subtracts the register's age from it. The ages are lower bounds of disjoint intervals, so a lease may end late but
+ * not early.
  */
 final class KeyedLeases {
     static final String PREFIX = "keyed leases ";
@@ -29,7 +30,7 @@ final class KeyedLeases {
 
     record Held(long token, String holder, long remainingMillis) {}
 
-    /** Reads a register of some age, without the leases that have expired. */
+    /** Parses a register of the given age, and drops the leases that have expired. */
     KeyedLeases(byte[] bytes, long ageMillis) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             lastToken = bytes.length == 0 ? 0 : in.readLong();
@@ -56,7 +57,10 @@ final class KeyedLeases {
         return held.putIfAbsent(name, new Held(lastToken, holder, millis)) == null ? bytes() : null;
     }
 
-    /** Returns the content with a lease renewed, or released if {@code millis} is 0; null if the token has lost it. */
+    /**
+     * Returns the content with a lease renewed, or released if {@code millis} is 0; null if the token no longer holds
+     * the lease.
+     */
     byte @Nullable [] extend(String name, long token, long millis) {
         Held last = held.remove(name);
         if (last == null || last.token != token) {

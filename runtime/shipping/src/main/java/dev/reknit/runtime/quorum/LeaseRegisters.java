@@ -9,19 +9,19 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Leases as registers. One has run out when each member of a majority has had its last renewal for longer than its
- * length, by that member's own clock. The holder counts from before it asked, so it stops earlier. No two clocks have to
- * show the same time, and those of a minority may jump.
+ * Stores leases in registers. A lease expires once every member of a majority has held its last renewal for longer than
+ * the lease duration, measured by that member's own clock. The holder starts counting before it sends the request, so
+ * it gives up the lease first. Clocks need not be synchronized, and those of a minority may jump.
  *
- * @param holder who asks, in words
+ * @param holder a human-readable description of this process
  */
 record LeaseRegisters(Proposer proposer, Clock clock, String holder, long lengthMillis) {
     static final String PREFIX = "lease ";
 
-    /** The part of the length that is added for clocks that tick coarsely, or at different rates. */
+    /** A lease is extended by 1/{@code MARGIN} of its duration, to allow for coarse clocks and clock drift. */
     private static final int MARGIN = 20;
 
-    /** The last holder; the length is 0 if it has given the lease back. */
+    /** The most recent grant of a lease. Its length is 0 if the holder has released it. */
     record Grant(long token, String holder, long lengthMillis) {
         static Grant of(byte[] bytes) {
             if (bytes.length == 0) {

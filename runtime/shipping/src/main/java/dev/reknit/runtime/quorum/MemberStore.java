@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public interface MemberStore extends AutoCloseable {
-    /** Creates the folder or table, if it is missing. Nothing else does. */
+    /** Creates the folder or table if it is missing. No other method creates it. */
     void prepare() throws IOException;
 
     /** Returns the durable content of a cell; null if there is none, or no folder or table. */
@@ -24,7 +24,9 @@ public interface MemberStore extends AutoCloseable {
      */
     boolean replace(long cell, byte @Nullable [] expected, byte[] next) throws IOException;
 
-    /** The store's own time in milliseconds, the same for all who ask. It is compared with no other clock. */
+    /**
+     * Returns the store's own time in milliseconds, the same for all clients. It is never compared with another clock.
+     */
     long millis() throws IOException;
 
     @Override

@@ -14,7 +14,7 @@ public interface MemberStoreProvider {
     /**
      * Returns the store at an address, without connecting to it.
      *
-     * @param loader of the class that needs it; null for the runtime's
+     * @param loader the class loader of the class that needs the store; null for the runtime's
      * @throws IllegalArgumentException if the address cannot be used
      */
     MemberStore open(String address, @Nullable ClassLoader loader);

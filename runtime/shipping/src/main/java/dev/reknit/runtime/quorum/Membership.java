@@ -10,19 +10,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Who counts. A member is a place together with its incarnation, a number that the store there drew when it was empty.
- * Only memberships that were decided are ever sent, so whoever sees a later one may take it.
+ * The voting members of a quorum. A member is an address (its place) plus an incarnation: a random ID that the store at
+ * that address received when it was empty. Only decided memberships are ever sent, so any receiver may adopt a newer
+ * one.
  *
- * @param quorum tells this quorum from others
- * @param epoch rises with each change
- * @param members their incarnations by their places
- * @param former the members before, as long as a majority of these is needed as well; otherwise empty
+ * @param quorum the ID that distinguishes this quorum from others
+ * @param epoch incremented by each change
+ * @param members the incarnation of each member, by place
+ * @param former the previous members while the membership is joint and needs their majority too; otherwise empty
  */
 record Membership(long quorum, long epoch, SortedMap<String, Long> members, SortedMap<String, Long> former) {
-    /** That of a store which is in no quorum. */
+    /** The membership of a store that belongs to no quorum. */
     static final Membership NONE = new Membership(0, 0, new TreeMap<>(), new TreeMap<>());
 
-    /** The same for all who found a quorum of the same stores at the same time. */
+    /**
+     * Returns the initial membership. It is deterministic, so that processes which concurrently create a quorum from
+     * the same stores agree.
+     */
     static Membership first(SortedMap<String, Long> members) {
         long quorum = members.values().stream().reduce(0L, Long::sum);
         return new Membership(quorum, 1, members, new TreeMap<>());
@@ -54,7 +58,7 @@ record Membership(long quorum, long epoch, SortedMap<String, Long> members, Sort
         return places;
     }
 
-    /** Whether the votes of some incarnations decide. */
+    /** Whether these incarnations form a majority; in a joint membership, of both the old and the new members. */
     boolean isMajority(Set<Long> votes) {
         return isMajority(members, votes) && (!isJoint() || isMajority(former, votes));
     }

@@ -2,11 +2,11 @@ package dev.reknit.runtime.quorum;
 
 import java.util.function.Consumer;
 
-/** The way to the members. With a clock, a scheduler and random numbers it is all that the protocol knows of the world. */
+/** The transport to the members. The protocol's only other inputs are a clock, a scheduler and random numbers. */
 @FunctionalInterface
 interface Network {
     /**
-     * Sends a request, and does not wait.
+     * Sends a request without blocking.
      *
      * @param replies is called any number of times, on any thread
      */

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Changes registers by CASPaxos [1]: single-decree Paxos [2] in which the proposer does not repeat the value of the
  * highest ballot that it finds, but proposes a function of it. There is no log and no leader, so members can be passive.
  *
- * <p>A change takes three rounds to a majority: read, prepare, accept. The first finds a ballot that can win. If it shows
- * that a value is decided, and the function leaves that as it is, nothing is written: so those who wait for a lease do
- * not disturb its renewal. A change takes effect at most once, however often it is attempted.
+ * <p>A change takes three round trips to a majority: read, prepare, accept. The read finds a ballot that can win. If it
+ * shows a decided value that the function leaves unchanged, nothing is written, so processes waiting for a lease do not
+ * interfere with its renewal. A change takes effect at most once, however often it is retried.
  *
- * <p>Never waits. Safe for use by several threads.
+ * <p>Never blocks. Safe for use by several threads.
  *
  * <ol>
  *   <li>Rystsov, "CASPaxos: Replicated State Machines without logs", arXiv:1802.07000, 2018
@@ -40,33 +40,33 @@ final class Proposer {
     private final BiPredicate<Membership, Set<Long>> decides;
     private final long writer;
 
-    /** By name, what completes when the last operation is over: with its failure, if any. */
+    /** For each register, a future that completes when the last queued operation ends, with its failure or null. */
     private final Map<String, CompletableFuture<@Nullable Throwable>> lastInLine = new ConcurrentHashMap<>();
 
     private Membership known = Membership.NONE;
 
-    /** What is to become of a register. May be asked several times. */
+    /** Computes the next content of a register. May be called several times for one operation. */
     @FunctionalInterface
     interface Change {
         Change NONE = (bytes, ageMillis) -> null;
 
         /**
-         * The next content; null to leave it.
+         * Returns the next content, or null to leave the register unchanged.
          *
-         * @param bytes empty if there never was any
-         * @param ageMillis for how long at least each member of a majority has had it
+         * @param bytes the current content; empty if the register was never written
+         * @param ageMillis a lower bound on how long every member of a majority has held that content
          */
         byte @Nullable [] apply(byte[] bytes, long ageMillis);
     }
 
-    /** What a register had right after an operation, and whether that had changed it. */
+    /** The content of a register right after an operation, and whether the operation changed it. */
     record Outcome(boolean changed, byte[] bytes) {}
 
     /**
-     * Creates one that does not know the members yet.
+     * Creates a proposer that has yet to discover the membership.
      *
-     * @param seeds where to ask for them
-     * @param decides whether votes are enough; any two sets that are must have a member in common
+     * @param seeds the places to ask for the membership
+     * @param decides tests whether a set of votes is sufficient; any two sufficient sets must intersect
      */
     Proposer(Rounds rounds, List<String> seeds, BiPredicate<Membership, Set<Long>> decides) {
         this.rounds = rounds;
@@ -79,14 +79,17 @@ final class Proposer {
         return inTurn(new Operation(name, change));
     }
 
-    /** Has a majority of today's members accept what a register has, also if that is nothing. */
+    /** Has a majority of the current members accept a register's value again, even if the register is empty. */
     CompletableFuture<Outcome> rewrite(String name) {
         Operation operation = new Operation(name, Change.NONE);
         operation.mustWrite = true;
         return inTurn(operation);
     }
 
-    /** Operations on one name take turns, or they would only void each other's ballots. Waiting counts against their patience. */
+    /**
+     * Queues an operation behind those on the same register, which would otherwise preempt each other's ballots. Time
+     * in the queue counts towards the timeout.
+     */
     private CompletableFuture<Outcome> inTurn(Operation operation) {
         long began = rounds.clock().nanoTime();
         CompletableFuture<@Nullable Throwable> over = new CompletableFuture<>();
@@ -105,7 +108,9 @@ final class Proposer {
         });
     }
 
-    /** The names of all registers that may have a value. From then on, no earlier membership can begin another. */
+    /**
+     * Returns the names of all registers that may have a value. Afterwards, no older membership can create a register.
+     */
     CompletableFuture<SortedSet<String>> names() {
         return rounds.persist(() -> membership().thenCompose(members -> vote(Request.of(Step.DESCRIBE, members))))
                 .thenApply(votes -> {
@@ -120,7 +125,7 @@ final class Proposer {
         private final Change change;
         private final List<Value> proposed = new ArrayList<>();
 
-        /** Once a value was proposed, only a higher ballot can make sure that it does not come through later. */
+        /** Set once a value has been proposed: only a higher ballot can then ensure that it is not chosen later. */
         private boolean mustWrite;
 
         private long round;
@@ -161,7 +166,7 @@ final class Proposer {
             return vote(new Request(Step.ACCEPT, members, name, ballot, value)).thenApply(votes -> outcome);
         }
 
-        /** What an earlier attempt proposed, if that came through. */
+        /** Returns the value that an earlier attempt of this operation proposed if it took effect, otherwise null. */
         private @Nullable Value ownIn(Value value) {
             for (Value each : proposed) {
                 if (value.follows(each)) {
@@ -191,14 +196,17 @@ final class Proposer {
                 .value();
     }
 
-    /** A majority of today's members need not be one of those whom an earlier ballot was put to. */
+    /**
+     * Whether the votes show a decided value. Agreement on a ballot of an older epoch proves nothing: a majority of the
+     * current members need not be a majority of that epoch's members.
+     */
     private static boolean isDecided(List<Reply> votes, Membership members) {
         Ballot ballot = votes.get(0).register().accepted();
         return (ballot.equals(Ballot.NONE) || ballot.epoch() == members.epoch())
                 && votes.stream().allMatch(each -> each.register().accepted().equals(ballot));
     }
 
-    /** The replies of a majority that grants a request, or a setback. */
+    /** Returns the replies of a majority that grants the request, or fails with a {@link Setback}. */
     private CompletableFuture<List<Reply>> vote(Request request) {
         Membership members = request.membership();
         return rounds.ask(members.places(), request, replies -> isCarried(members, replies) || isOvertaken(replies))
@@ -231,7 +239,7 @@ final class Proposer {
         return replies.stream().anyMatch(each -> each.verdict() == Verdict.OVERTAKEN);
     }
 
-    /** The members may have been exchanged for those. */
+    /** Asks the seeds outside the known membership for a newer one: they may have replaced the known members. */
     private void askOtherSeeds(Membership members) {
         for (String each : seeds) {
             if (!members.places().contains(each)) {
@@ -244,7 +252,7 @@ final class Proposer {
         }
     }
 
-    /** The latest that is known, or what the seeds say. */
+    /** Returns the latest known membership, or discovers it from the seeds if none is known. */
     CompletableFuture<Membership> membership() {
         if (known().exists()) {
             return CompletableFuture.completedFuture(known());

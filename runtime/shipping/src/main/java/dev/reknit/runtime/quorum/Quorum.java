@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps small values and leases by Paxos in 2f+1 folders or databases, of which f may be lost or slow. It needs no
- * server. All operations on one name are linearizable.
+ * Replicates small values and leases with Paxos across 2f+1 folders or databases, of which f may be lost or slow. It
+ * needs no server. All operations on one name are linearizable.
  *
  * <pre>{@code
  * try (Quorum quorum = Quorum.open(List.of("/mnt/a/quorum", "/mnt/b/quorum", "jdbc:postgresql://db/shop"))) {
@@ -57,7 +57,7 @@ public final class Quorum implements AutoCloseable {
      * The status of all members.
      *
      * @param works whether a majority is available
-     * @param changing whether a change of members is not finished; repeating it finishes it
+     * @param changing whether a membership change is unfinished; repeat the change to finish it
      */
     public record Status(List<Member> members, boolean works, boolean changing) {}
 
@@ -82,7 +82,7 @@ public final class Quorum implements AutoCloseable {
      * Creates a quorum from empty stores, which must all be reachable, or opens it if it exists. Call it once during
      * setup and not at each start, because unmounted disks also look empty.
      *
-     * @throws IllegalArgumentException if there are fewer than three, or an address cannot be used
+     * @throws IllegalArgumentException if there are fewer than three members, or an address cannot be used
      */
     public static Quorum create(List<String> members) {
         if (members.size() < 3) {
@@ -126,9 +126,9 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Changes the value of a name, if it is the expected one. Null stands for no value.
+     * Sets the value of a name if its current value is the expected one. Null stands for no value.
      *
-     * @return false if it was another, and nothing has changed
+     * @return false if the current value differed, in which case nothing has changed
      */
     public boolean compareAndSet(String name, @Nullable String expected, @Nullable String value) {
         byte[] before = bytes(expected);
@@ -145,7 +145,7 @@ public final class Quorum implements AutoCloseable {
         return VALUE + name;
     }
 
-    /** One byte before the characters tells an empty text from none. */
+    /** Encodes a value. A leading byte distinguishes the empty string from null. */
     private static byte[] bytes(@Nullable String value) {
         if (value == null) {
             return new byte[0];
@@ -160,9 +160,9 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Its leases. Closing them closes the quorum.
+     * Returns a lease store backed by this quorum. Closing it closes the quorum.
      *
-     * @param length how long one lasts if it is not renewed, 1 s to 1 h
+     * @param length how long a lease lasts unless it is renewed, 1 s to 1 h
      */
     public LeaseStore leases(Duration length) {
         if (length.toSeconds() < 1 || length.compareTo(Duration.ofHours(1)) > 0) {
@@ -200,11 +200,11 @@ public final class Quorum implements AutoCloseable {
     }
 
     /**
-     * Changes the members in one step, while the quorum is used. Returns when the new ones have caught up. Needs a majority
-     * of the members before, and of those after. If it fails, repeat it.
+     * Adds and removes members in one change, while the quorum stays in use. Returns when the new members have caught
+     * up. Needs a majority of both the old and the new members. If the call fails, repeat it.
      *
-     * @param admitted empty stores, also at the places of members that were emptied
-     * @param removed members, which need not answer
+     * @param admitted the empty stores to add; a member that was wiped may be admitted again at the same address
+     * @param removed the members to remove, which need not be reachable
      */
     public void changeMembers(List<String> admitted, List<String> removed) {
         Membership unused = await(reconfiguration.change(
@@ -212,7 +212,7 @@ public final class Quorum implements AutoCloseable {
                 removed.stream().map(StoreNetwork::place).toList()));
     }
 
-    /** Asks each member. Needs no majority. */
+    /** Queries the status of each member. Works without a majority. */
     public Status status() {
         Membership asked = await(rounds.persist(proposer::membership));
         Map<String, Reply> replies = await(rounds.askAll(asked.places(), Request.of(Request.Step.DESCRIBE, asked)));

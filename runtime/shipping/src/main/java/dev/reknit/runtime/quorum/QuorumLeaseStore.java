@@ -3,7 +3,7 @@ package dev.reknit.runtime.quorum;
 import dev.reknit.runtime.lock.LeaseStore;
 import java.time.Duration;
 
-/** The leases of a quorum, for callers that wait. */
+/** Adapts the asynchronous leases of a quorum to the blocking {@link LeaseStore} interface. */
 record QuorumLeaseStore(Quorum quorum, LeaseRegisters leases) implements LeaseStore {
     @Override
     public Duration length() {
@@ -35,7 +35,7 @@ record QuorumLeaseStore(Quorum quorum, LeaseRegisters leases) implements LeaseSt
         return quorum.await(leases.extend(name, token, Math.max(leases.lengthMillis(), minHold.toMillis())));
     }
 
-    /** A quorum loses no lease, so there is no loss to discover. */
+    /** Always returns true: a quorum never loses a stored lease, so a release has no such loss to report. */
     @Override
     public boolean release(String name, long token, Duration minHold) {
         boolean unused = quorum.await(leases.extend(name, token, minHold.toMillis()));

@@ -44,9 +44,9 @@ public final class QuorumLeaseStoreProvider implements LeaseStoreProvider {
     }
 
     /**
-     * Opens the leases of a quorum. A request is given up while there is still time for another renewal.
+     * Opens the leases of a quorum. Requests time out early enough to leave time for another renewal.
      *
-     * @param members with commas between
+     * @param members the comma-separated addresses of the members
      * @throws IllegalArgumentException if an address or the length is not allowed
      */
     public static LeaseStore open(String members, Duration length, @Nullable ClassLoader loader) {

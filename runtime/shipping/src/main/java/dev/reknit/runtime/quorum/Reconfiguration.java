@@ -15,17 +15,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Founds a quorum, and changes its members while it is used. The membership is itself a register. A change has three
- * steps, and whoever finds one half done finishes it:
+ * Creates a quorum, and changes its members while it is in use. The membership is itself a register. A change has three
+ * steps, and any process that finds a change unfinished completes it:
  *
  * <ol>
  *   <li>A joint membership is decided, in which each vote needs a majority of the old members and one of the new
  *       (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014).
- *   <li>Each register is written again, as CASPaxos has it. So the new members catch up, and older ballots are void.
- *   <li>The new membership is decided, and told to a majority of its members.
+ *   <li>Every register is rewritten, as in CASPaxos. This brings the new members up to date and invalidates older
+ *       ballots.
+ *   <li>The new membership is decided, and sent to a majority of its members.
  * </ol>
  *
- * <p>A store that was emptied is a new member at an old place.
+ * <p>A wiped store rejoins as a new member at the same address.
  */
 final class Reconfiguration {
     static final String REGISTER = "members";
@@ -38,7 +39,7 @@ final class Reconfiguration {
         this.proposer = proposer;
     }
 
-    /** Needs all of them. Leaves a quorum that any of them is in as it is. */
+    /** Creates a quorum; all stores must respond. If any already belongs to a quorum, that quorum is left unchanged. */
     CompletableFuture<Membership> found(List<String> places) {
         return fromAll(places, Request.of(Step.ENLIST, Membership.NONE)).thenCompose(replies -> {
             Membership first = Membership.first(with(new TreeMap<>(), replies));
@@ -106,7 +107,10 @@ final class Reconfiguration {
         return members;
     }
 
-    /** A joint membership without a majority of the new members could decide nothing, not even the way back. */
+    /**
+     * Checks that majorities of the old and the new members respond. Otherwise the joint membership could decide
+     * nothing, not even to revert the change.
+     */
     private CompletableFuture<Boolean> checkAlive(Membership joint) {
         Predicate<Collection<Reply>> isAlive = replies -> joint.isMajority(
                 replies.stream().map(each -> each.roll().incarnation()).collect(Collectors.toSet()));
@@ -123,13 +127,13 @@ final class Reconfiguration {
 
     private CompletableFuture<Membership> finish(Membership joint) {
         if (!joint.isJoint()) {
-            // Until a majority has heard that it is decided, other programs still need the former members.
+            // Until a majority has learned the decision, other processes still need the former members.
             return proposer.names().thenApply(heard -> joint);
         }
         return proposer.names()
                 .thenCompose(this::rewrite)
                 .thenCompose(all -> decide(joint.settled()))
-                // Those that left are told, too: they show the way to programs that still name them.
+                // Notify the removed members too: they redirect processes that still use their addresses.
                 .thenCompose(next -> rounds.askAll(joint.places(), Request.of(Step.DESCRIBE, next))
                         .thenCompose(told -> finish(next)));
     }
@@ -146,7 +150,7 @@ final class Reconfiguration {
         return proposer.change(REGISTER, Proposer.Change.NONE).thenApply(this::learn);
     }
 
-    /** Gives what was decided, which is another one if somebody was quicker. */
+    /** Proposes a membership and returns the decided one, which differs if a concurrent proposal won. */
     private CompletableFuture<Membership> decide(Membership next) {
         return proposer.change(
                         REGISTER,

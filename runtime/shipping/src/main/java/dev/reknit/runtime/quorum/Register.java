@@ -5,7 +5,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /**
- * A register as one member has it.
+ * One member's acceptor state for a register.
  *
  * @param sinceMillis when the member first accepted this value, by its own clock
  */

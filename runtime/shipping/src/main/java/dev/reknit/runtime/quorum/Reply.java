@@ -1,20 +1,20 @@
 package dev.reknit.runtime.quorum;
 
 /**
- * What a member answers.
+ * A member's reply to a request.
  *
- * @param register as it is after the request
- * @param ageMillis for how long the member has had its value
- * @param trouble why it does not count, as the end of a sentence; empty if it does
+ * @param register the register's state after the request
+ * @param ageMillis how long the member has held the register's value
+ * @param trouble why the member cannot vote, as a clause for an error message; empty if it can
  */
 record Reply(Verdict verdict, Roll roll, Register register, long ageMillis, String trouble) {
     enum Verdict {
         GRANTED,
-        /** It knows a higher ballot, or a later membership. */
+        /** The member has seen a higher ballot or a newer membership. */
         OVERTAKEN,
-        /** It is not in the sender's membership. */
+        /** The store is not part of the sender's membership. */
         STRANGER,
-        /** It cannot be read or written. */
+        /** The store cannot be read or written. */
         FAILED
     }
 

@@ -1,22 +1,22 @@
 package dev.reknit.runtime.quorum;
 
 /**
- * What a member is asked. Each may arrive late, several times, or never.
+ * A request to a member. It may be delayed, duplicated or lost.
  *
  * @param membership the latest that the sender knows
- * @param name of the register, if it is about one
+ * @param name the register's name; empty if the request concerns no register
  */
 record Request(Step step, Membership membership, String name, Ballot ballot, Value value) {
     enum Step {
-        /** Draw an incarnation, if you have none. */
+        /** Generates an incarnation for the store unless it has one. */
         ENLIST,
-        /** Say who you are, and which registers you have. */
+        /** Returns the member's incarnation, membership and register names. */
         DESCRIBE,
-        /** Say what you have accepted. */
+        /** Returns the accepted ballot and value. */
         READ,
-        /** The same, and promise to accept no lower ballot. */
+        /** Paxos phase 1: like {@code READ}, but also promises to accept no lower ballot. */
         PREPARE,
-        /** Take this value. */
+        /** Paxos phase 2: accepts the value. */
         ACCEPT
     }
 

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a member knows of itself. It names the cell of each register, so one that is lost is not taken for a new one.
+ * A member's metadata. It lists the cell of each register, so that a lost register is not mistaken for a new one.
  *
  * @param incarnation 0 for a store that is empty
  */

@@ -13,16 +13,17 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Asks several members the same thing.
+ * Broadcasts requests to members, and retries failed operations.
  *
- * @param patienceNanos for how long an operation is tried
+ * @param patienceNanos the timeout of an operation, including its retries
  */
 record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator random, long patienceNanos) {
     private static final int PAUSES_IN_PATIENCE = 1000;
     private static final int MOST_DOUBLINGS = 5;
 
     /**
-     * Completes when the replies are enough, all have replied, or half of the patience is gone.
+     * Sends a request to all places. Completes when the replies suffice, all places have replied, or half of the
+     * operation timeout has passed.
      *
      * @return a reply for each place, {@link Reply#SILENCE} where none came
      */
@@ -58,7 +59,7 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
         }
     }
 
-    /** An attempt came to nothing, and another may do better. */
+    /** A transient failure of one attempt; a retry may succeed. */
     static final class Setback extends CompletionException {
         private static final long serialVersionUID = 1;
 
@@ -72,7 +73,9 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
         }
     }
 
-    /** Makes attempts until one has no {@link Setback}. Pauses are random, so that rivals let each other through. */
+    /**
+     * Retries after each {@link Setback} until the timeout. Random backoff keeps competing proposers from livelocking.
+     */
     <T> CompletableFuture<T> persist(Supplier<CompletableFuture<T>> attempt) {
         return persist(clock.nanoTime(), attempt);
     }
@@ -103,7 +106,7 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
         return clock.nanoTime() - began >= patienceNanos;
     }
 
-    /** What is wrong with which member. */
+    /** Describes the problem of each member that cannot vote. */
     static String troubles(Map<String, Reply> replies) {
         return replies.entrySet().stream()
                 .filter(each -> !each.getValue().trouble().isEmpty())

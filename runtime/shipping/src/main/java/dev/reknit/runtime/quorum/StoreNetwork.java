@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to real stores. Each has a thread of its own, so one that hangs holds up no other. Tells when a member stops
- * counting, since nothing else shows that before the majority is gone.
+ * The transport to real member stores. Each store has its own thread, so one that hangs delays no other. Publishes an
+ * event when a member becomes unavailable, which would otherwise go unnoticed until the majority is lost.
  */
 final class StoreNetwork implements Network, AutoCloseable {
 
@@ -42,9 +42,9 @@ final class StoreNetwork implements Network, AutoCloseable {
     }
 
     /**
-     * Takes up an address that the user gave.
+     * Registers an address that the user supplied.
      *
-     * @return the place as all programs know it: an absolute path, or a url without its password
+     * @return the canonical place, shared by all processes: an absolute path, or a URL without its password
      * @throws IllegalArgumentException if it cannot be used
      */
     String introduce(String address) {
@@ -92,7 +92,7 @@ final class StoreNetwork implements Network, AutoCloseable {
         }
     }
 
-    /** One that was lost and replaced is no reason for an alert any more. */
+    /** Marks removed members as available, so that a member which was lost and replaced stops raising alerts. */
     private void forgetFormer(Membership members) {
         if (members.epoch() > epoch) {
             epoch = members.epoch();
@@ -108,7 +108,7 @@ final class StoreNetwork implements Network, AutoCloseable {
         }
     }
 
-    /** Members that were not needed for a majority get a moment to do what they were asked. */
+    /** Closes all stores, after a short wait for pending requests to members that were not needed for a majority. */
     @Override
     public void close() {
         closed = true;

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a register has.
+ * The value of a register, with its recent history.
  *
- * @param changes the last one of each recent writer, newest first; by these a proposer that tries again learns whether
- *     its earlier attempt came through
+ * @param changes the latest change of each recent writer, newest first; a retrying proposer uses these to find out
+ *     whether its earlier attempt took effect
  */
 record Value(List<Stamp> changes, byte[] bytes) {
     static final Value NONE = new Value(List.of(), new byte[0]);
@@ -18,11 +18,11 @@ record Value(List<Stamp> changes, byte[] bytes) {
     private static final int WRITERS = 128;
 
     /**
-     * One change.
+     * Identifies one change.
      *
-     * @param writer makes one change at a time
-     * @param id drawn at random
-     * @param version how many changes there were with this one
+     * @param writer the ID of the proposer, which makes one change at a time
+     * @param id a random ID
+     * @param version the number of changes up to and including this one
      */
     record Stamp(long writer, long id, long version) {
         private static final Stamp NONE = new Stamp(0, 0, 0);
@@ -46,12 +46,14 @@ record Value(List<Stamp> changes, byte[] bytes) {
         return stamp().equals(other.stamp());
     }
 
-    /** Whether this is a writer's last value, or is known to be made of it. */
+    /**
+     * Whether this value is known to be {@code other}, or to derive from it. {@code other} must be its writer's latest.
+     */
     boolean follows(Value other) {
         return changes.contains(other.stamp());
     }
 
-    /** Whether so many have written since that it would not be known. */
+    /** Whether so many writers have followed {@code other} that its stamp may have been dropped from the history. */
     boolean mayHaveForgotten(Value other) {
         return changes.size() == WRITERS && changes.get(WRITERS - 1).version > other.stamp().version;
     }
