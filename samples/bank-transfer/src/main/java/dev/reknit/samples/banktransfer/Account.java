@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 
-/** Has some money, and remembers how many transfers it took part in. */
+/** A durable account with a balance and a count of its transfers. */
 @Checkpointed(name = "account", every = 5_000, keep = 2)
 class Account {
     @Key
@@ -24,9 +24,9 @@ class Account {
     }
 
     /**
-     * Takes out some money.
+     * Withdraws an amount.
      *
-     * @throws InsufficientFundsException if there is not so much
+     * @throws InsufficientFundsException if the balance is too low
      */
     @Journaled
     void withdraw(long less) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Some accounts, and what moves money between them. The methods that do are atomic: the sum is always the same. */
+/** A set of accounts and the transfers between them. Transfers are atomic, so the total balance never changes. */
 final class Bank {
     static final int ACCOUNTS = 50;
     static final long SUM = 1_000_000;
@@ -18,14 +18,14 @@ final class Bank {
     private final List<Account> accounts =
             IntStream.range(0, ACCOUNTS).mapToObj(Account::new).toList();
 
-    /** Has the accounts as the last process left them. */
+    /** Recovers the accounts that the last process left, or funds them on the first start. */
     Bank() {
         if (transfers() == 0) {
             found(accounts);
         }
     }
 
-    /** All accounts get their money, or none: a process that is killed meanwhile leaves nothing to be completed. */
+    /** Funds all accounts or none, so a crash leaves no partial setup behind. */
     @Atomic
     private static void found(List<Account> accounts) {
         for (Account each : accounts) {
@@ -34,10 +34,11 @@ final class Bank {
     }
 
     /**
-     * Moves money, and has the ledger say so, if there is one.
+     * Transfers money, and records the transfer in the ledger if there is one.
      *
-     * @throws SQLException if the ledger cannot be written: nothing was moved then
-     * @throws InsufficientFundsException if there is not so much; both accounts are as they were then, also the one that has got it already
+     * @throws SQLException if the ledger cannot be written; the transfer is rolled back
+     * @throws InsufficientFundsException if the payer's balance is too low; both accounts are rolled back, including
+     *     the payee's, which was already credited
      */
     @Atomic
     @Retry(
@@ -59,7 +60,7 @@ final class Bank {
         return accounts.stream().mapToLong(Account::cents).sum();
     }
 
-    /** How many accounts have something else than a ledger says. */
+    /** Returns the number of accounts whose balance disagrees with the ledger. */
     long differing(Ledger ledger) throws SQLException {
         Map<Integer, Long> changes = ledger.changes();
         return accounts.stream()
@@ -67,7 +68,7 @@ final class Bank {
                 .count();
     }
 
-    /** How many there were, with the first deposits. */
+    /** Returns the number of transfers. Two initial deposits count as one transfer. */
     long transfers() {
         return accounts.stream().mapToLong(Account::transfers).sum() / 2;
     }

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 
 /**
- * The command: {@code torture}, with how often the process is killed; {@code ledger}, the same with a ledger in PostgreSQL; or {@code work}, with the number of
- * threads and the url of the ledger, if there is one.
+ * The command line. {@code torture} takes the number of times to kill the process; {@code ledger} does the same with a
+ * ledger in PostgreSQL; {@code work} takes the number of threads and an optional ledger URL.
  */
 public final class BankTransferSample {
     private BankTransferSample() {}

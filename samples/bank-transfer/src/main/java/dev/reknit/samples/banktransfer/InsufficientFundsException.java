@@ -1,6 +1,6 @@
 package dev.reknit.samples.banktransfer;
 
-/** An account has less than was to be taken out of it. */
+/** Thrown when a withdrawal exceeds the balance. */
 final class InsufficientFundsException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

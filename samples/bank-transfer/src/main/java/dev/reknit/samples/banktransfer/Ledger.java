@@ -11,9 +11,12 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Has a row for each transfer, in PostgreSQL. It knows nothing of atomic methods: its data source has the rows take part. */
+/**
+ * A PostgreSQL table with one row per transfer. This is plain JDBC: the data source enlists each statement in the
+ * transaction of the enclosing {@code @Atomic} method.
+ */
 record Ledger(DataSource database) {
-    /** The ledger in the database with a url. */
+    /** Opens the ledger at a JDBC URL, and creates its table if necessary. */
     static Ledger at(String url) throws SQLException {
         PGSimpleDataSource postgres = new PGSimpleDataSource();
         postgres.setUrl(url);
@@ -35,7 +38,7 @@ record Ledger(DataSource database) {
         }
     }
 
-    /** What each account has got by all transfers, less what it has given. */
+    /** Returns the net amount that each account has received. */
     Map<Integer, Long> changes() throws SQLException {
         Map<Integer, Long> changes = new HashMap<>();
         try (Connection connection = database.getConnection();

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Threads that move money at random until their process ends, and say how often they have. */
+/** Threads that make random transfers until the process ends, and print the count of acknowledged transfers. */
 final class Tellers implements Runnable {
     static final String BEGIN = "sum, transfers, and accounts that the ledger has otherwise: ";
     private static final int MOST_CENTS = 30_000;
@@ -26,7 +26,7 @@ final class Tellers implements Runnable {
     }
 
     /**
-     * Says what is there, and starts them.
+     * Prints the recovered state and starts the threads.
      *
      * @param ledger null for none
      */
@@ -51,7 +51,7 @@ final class Tellers implements Runnable {
             } catch (SQLException | StoreException databaseIsDown) {
                 // Nothing was moved.
             } catch (InsufficientFundsException nothingMoved) {
-                // The other account has not kept what it had got: the sum tells.
+                // The payee's deposit was rolled back; the check of the total verifies that.
             }
         }
     }

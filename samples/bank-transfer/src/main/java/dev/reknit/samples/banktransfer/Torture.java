@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the bank in a process of its own, kills it (SIGKILL) after some transfers, and looks at the sum when it starts again. If there is a ledger, its
- * database is killed in between.
+ * Runs the bank in a child process, kills it (SIGKILL) after some transfers, and checks the total after each restart.
+ * If there is a ledger, its database is also killed and restarted during each round.
  */
 final class Torture {
     private static final int THREADS = 8;
@@ -27,7 +27,7 @@ final class Torture {
     private long acknowledged;
 
     /**
-     * Creates one.
+     * Creates a crash test.
      *
      * @param folder where the bank keeps its accounts
      * @param ledger null for a bank without one
@@ -38,7 +38,7 @@ final class Torture {
         this.out = out;
     }
 
-    /** Whether the sum was right each time, and no transfer was missing that had returned. */
+    /** Returns whether the total was correct after every restart, and no acknowledged transfer was lost. */
     boolean run(int rounds) throws IOException, InterruptedException {
         for (int round = 1; round <= rounds + 1; round++) {
             Process process = start();

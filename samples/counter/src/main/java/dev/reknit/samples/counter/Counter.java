@@ -2,7 +2,7 @@ package dev.reknit.samples.counter;
 
 import dev.reknit.Checkpointed;
 
-/** The classic: counts up to a limit. A call that would pass it leaves the counter as it was. */
+/** A counter with a limit. A call that would exceed the limit leaves the counter unchanged. */
 public final class Counter {
     private final int limit;
     private int value;
@@ -13,9 +13,9 @@ public final class Counter {
     }
 
     /**
-     * Counts some steps, one by one.
+     * Increments the counter {@code steps} times.
      *
-     * @throws LimitException if they do not all fit; none is counted then, although some had been
+     * @throws LimitException if the limit would be exceeded; the increments already made are rolled back
      */
     @Checkpointed
     public void add(int steps) {
@@ -27,7 +27,7 @@ public final class Counter {
         }
     }
 
-    /** How far it has counted. */
+    /** Returns the current count. */
     public int value() {
         return value;
     }

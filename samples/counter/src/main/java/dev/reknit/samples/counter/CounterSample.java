@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command: lets a counter and batches of trades fail, and checks that all is as it was. */
+/** The command line: makes calls on a counter and on order books fail, and checks that they are rolled back. */
 @Command(
         name = "counter",
         mixinStandardHelpOptions = true,
@@ -122,7 +122,7 @@ public final class CounterSample implements Callable<Integer> {
         report(size, best, same);
     }
 
-    /** A batch in which the last trade is for an order that is not there. */
+    /** Returns a batch whose last trade refers to an order that does not exist. */
     private List<Trade> failing(Random random, int size) {
         List<Trade> trades = new ArrayList<>(batch);
         for (int i = 1; i < batch; i++) {

@@ -1,6 +1,6 @@
 package dev.reknit.samples.counter;
 
-/** The counter would pass its limit. */
+/** Thrown when the counter would exceed its limit. */
 public final class LimitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,6 @@
 package dev.reknit.samples.counter;
 
-/** An offer to sell. Knows nothing of checkpoints: that the book owns it is enough. */
+/** An offer to sell. It needs no annotation: it is rolled back because it is reachable from the order book. */
 final class Order {
     private final long number;
     private final long price;

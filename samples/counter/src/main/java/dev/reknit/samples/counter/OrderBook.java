@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Orders by number, and by price in the order in which they came. A batch of trades is executed as a whole or not at
- * all; nothing here was written for that but one annotation.
+ * Orders, indexed by number and by price in order of arrival. A batch of trades is atomic, and a single annotation is
+ * all the code that this takes.
  */
 public final class OrderBook {
     private final Map<Long, Order> orders = new HashMap<>();
     private final TreeMap<Long, ArrayDeque<Order>> levels = new TreeMap<>();
     private long volume;
 
-    /** Offers some pieces for sale. */
+    /** Adds an offer to sell. */
     public void offer(long number, long price, int amount) {
         Order order = new Order(number, price, amount);
         orders.put(number, order);
@@ -26,8 +26,8 @@ public final class OrderBook {
     /**
      * Executes trades.
      *
-     * @throws RejectedException if one of them is for an order that is not there or has less left;
-     *     the book is as it was
+     * @throws RejectedException if a trade refers to a missing order or exceeds its remaining amount; the book is
+     *     rolled back
      */
     @Checkpointed
     public void execute(List<Trade> batch) throws RejectedException {
@@ -60,12 +60,12 @@ public final class OrderBook {
         return orders.size();
     }
 
-    /** How many pieces were sold. */
+    /** Returns the total amount sold. */
     public long volume() {
         return volume;
     }
 
-    /** A number that is another one if anything in the book is different, the order within a price included. */
+    /** Returns a hash of the whole book, including the sequence of the orders at each price. */
     public long digest() {
         long digest = volume;
         for (Map.Entry<Long, ArrayDeque<Order>> level : levels.entrySet()) {

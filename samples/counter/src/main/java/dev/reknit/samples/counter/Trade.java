@@ -3,7 +3,7 @@ package dev.reknit.samples.counter;
 /**
  * Takes an amount from an order.
  *
- * @param order its number
- * @param amount how many pieces
+ * @param order the order's number
+ * @param amount the quantity to buy
  */
 public record Trade(long order, int amount) {}

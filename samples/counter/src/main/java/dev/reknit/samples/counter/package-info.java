@@ -1,7 +1,7 @@
 /**
- * State that is as it was after a call failed. Start reading at {@link
- * dev.reknit.samples.counter.Counter}, then {@link dev.reknit.samples.counter.OrderBook}; {@link
- * dev.reknit.samples.counter.CounterSample} runs both and checks them.
+ * State that is rolled back when a call fails. Start reading at {@link dev.reknit.samples.counter.Counter}, then
+ * {@link dev.reknit.samples.counter.OrderBook}; {@link dev.reknit.samples.counter.CounterSample} runs both and checks
+ * them.
  */
 @NullMarked
 package dev.reknit.samples.counter;

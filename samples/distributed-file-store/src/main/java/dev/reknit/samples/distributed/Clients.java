@@ -12,7 +12,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Put files through one member, read them through another, and remember what was acknowledged. A file's number says what is in it. */
+/**
+ * Clients that write files through one member, read them through a randomly chosen one, and record the acknowledged
+ * writes. A file's content is derived from its number.
+ */
 final class Clients {
     private static final int CLIENTS = 6;
     private static final long PAUSE_MILLIS = 200;
@@ -66,7 +69,7 @@ final class Clients {
         return acknowledged.size();
     }
 
-    /** Waits until so many more files are acknowledged. */
+    /** Waits until {@code more} additional files have been acknowledged. */
     void await(int more) throws IOException, InterruptedException {
         Instant end = Instant.now().plusSeconds(120);
         for (int goal = acknowledged() + more; acknowledged() < goal; Thread.sleep(20)) {
@@ -81,7 +84,10 @@ final class Clients {
         threads.awaitTermination(1, TimeUnit.MINUTES);
     }
 
-    /** Reads each acknowledged file through each member; gives those that were missing or wrong, now or before. */
+    /**
+     * Reads each acknowledged file through each member. Returns the files that were missing or wrong in any read so
+     * far.
+     */
     Set<Integer> missing() throws IOException, InterruptedException {
         for (int file : acknowledged) {
             for (String each : Members.NAMES) {

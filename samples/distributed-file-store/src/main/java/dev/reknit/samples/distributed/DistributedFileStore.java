@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The program: three members, and what harms them. */
+/** The command line: starts three members, and kills or pauses their leader. */
 @Command(
         name = "distributed-file-store",
         mixinStandardHelpOptions = true,
@@ -39,7 +39,7 @@ public final class DistributedFileStore implements Callable<Integer> {
     @Option(names = "--json", description = "The result as one JSON object.")
     private boolean json;
 
-    /** Runs it, and ends the program when it has ended. */
+    /** Runs the command and exits with its status. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new DistributedFileStore()).execute(arguments));
     }

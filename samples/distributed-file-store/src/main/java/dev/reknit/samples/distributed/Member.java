@@ -21,7 +21,7 @@ public final class Member {
 
     private final SharedFiles files = new SharedFiles();
 
-    /** An answer of HTTP. */
+    /** An HTTP response. */
     record Reply(int status, byte[] body) {
         Reply(int status, String text) {
             this(status, text.getBytes(StandardCharsets.UTF_8));
@@ -30,7 +30,7 @@ public final class Member {
 
     private Member() {}
 
-    /** Serves at the port that it is given, until its standard input ends. */
+    /** Serves on the given port until standard input is closed. */
     public static void main(String[] arguments) throws IOException {
         HttpServer server = HttpServer.create(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])), 0);

@@ -21,11 +21,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
-/** Three processes, and the way to them. */
+/** Starts and stops the three member processes, and sends HTTP requests to them. */
 final class Members implements AutoCloseable {
     static final List<String> NAMES = List.of("a", "b", "c");
 
-    /** The status of a request that nobody has answered. */
+    /** The status code used for a request that got no response. */
     private static final int UNANSWERED = 599;
 
     private final HttpClient http = HttpClient.newBuilder()
@@ -35,22 +35,22 @@ final class Members implements AutoCloseable {
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
     private final Path folder;
 
-    /** For each member one for HTTP, then one for the other members. */
+    /** Two ports per member: one for HTTP, then one for cluster traffic. */
     private final List<Integer> ports = new ArrayList<>();
 
     Members(Path folder) throws IOException {
         this.folder = folder;
-        // Below those that the system gives away, so that they stay free while a member is down.
+        // Stay below the ephemeral port range, so that a port remains free while its member is down.
         for (int port = ThreadLocalRandom.current().nextInt(12_000, 30_000); ports.size() < 2 * NAMES.size(); port++) {
             try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 ports.add(free.getLocalPort());
             } catch (BindException taken) {
-                // The next one, then.
+                // Try the next port.
             }
         }
     }
 
-    /** Starts some, and waits until all answer. */
+    /** Starts the named members, and waits until all three respond. */
     void start(List<String> names) throws IOException, InterruptedException {
         String all = NAMES.stream()
                 .map(each -> each + "=" + ports.get(2 * NAMES.indexOf(each) + 1))
@@ -112,7 +112,7 @@ final class Members implements AutoCloseable {
         return new String(insist(NAMES.get(0), Member.LEADER).body(), StandardCharsets.UTF_8);
     }
 
-    /** Asks once. */
+    /** Sends a request without retrying. */
     Member.Reply ask(String name, String method, String path, byte[] body) throws InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(address(name).resolve(path))
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
@@ -126,7 +126,7 @@ final class Members implements AutoCloseable {
         }
     }
 
-    /** Reads until there is an answer. */
+    /** Repeats a GET request until its status is below 500, for at most two minutes. */
     Member.Reply insist(String name, String path) throws IOException, InterruptedException {
         Instant end = Instant.now().plusSeconds(120);
         while (process(name).isAlive() && Instant.now().isBefore(end)) {

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The files, by name. Each process constructs one, and all are one object. */
+/** The files, by name. Each process constructs an instance, and all instances share one replicated state. */
 @Replicated
 @Checkpointed(name = "files", every = 500)
 class SharedFiles {
@@ -19,13 +19,13 @@ class SharedFiles {
         files.put(name, content);
     }
 
-    /** Whether there was such a file. */
+    /** Deletes a file, and returns whether it existed. */
     @Journaled
     boolean delete(String name) {
         return files.remove(name) != null;
     }
 
-    /** What was put last, through whichever member; null if there is no such file. */
+    /** Returns the content last written through any member, or null if there is no such file. */
     byte @Nullable [] get(String name) {
         byte[] content = files.get(name);
         return content == null ? null : content.clone();

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** A folder in which a thread writes and deletes files all the time, as programs do. */
+/** A folder in which a background thread continuously writes and deletes files. */
 final class ChangingFolder implements AutoCloseable {
     private static final int FILES = 200;
     private static final int LONGEST = 100_000;
@@ -17,7 +17,7 @@ final class ChangingFolder implements AutoCloseable {
     private final Thread writer = new Thread(this::write, "writer");
     private volatile boolean closed;
 
-    /** Creates the folder and begins. */
+    /** Creates the folder and starts the writer thread. */
     ChangingFolder(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);
         for (int i = 0; i < 2 * FILES; i++) {
@@ -48,17 +48,17 @@ final class ChangingFolder implements AutoCloseable {
         Files.write(file, bytes);
     }
 
-    /** Something that is done with files. */
+    /** A file operation. */
     interface Task<T> {
         T run() throws IOException;
     }
 
-    /** Does something while nothing changes. */
+    /** Runs a task while the writer thread is paused. */
     synchronized <T> T still(Task<T> task) throws IOException {
         return task.run();
     }
 
-    /** Copies all files, without any backup. */
+    /** Makes a plain recursive copy, to compare restores with. */
     static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> all = Files.walk(from)) {
             for (Path each : all.toList()) {

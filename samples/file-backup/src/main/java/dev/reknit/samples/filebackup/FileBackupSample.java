@@ -16,15 +16,16 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * {@code java -jar file-backup.jar [FOLDER]}: backs up a folder while it changes and while it does not, in all kinds; destroys it in three ways; restores it to
- * three moments, and compares each byte with a plain copy of that moment.
+ * {@code java -jar file-backup.jar [FOLDER]}: makes full, incremental and differential backups of a folder, some while
+ * it is changing. Then damages the folder in three ways, restores it to three points in time, and compares each byte
+ * with a plain copy made at that time.
  */
 public final class FileBackupSample {
     private final Path data;
     private final Path above;
     private final PrintStream out;
 
-    /** By the plain copy, the backup of the same moment. */
+    /** Maps each plain copy to the backup made at the same time. */
     private final Map<Path, Backup> moments = new LinkedHashMap<>();
 
     private FileBackupSample(Path above, PrintStream out) {
@@ -33,17 +34,17 @@ public final class FileBackupSample {
         this.out = out;
     }
 
-    /** Ends with 1 if a byte is not as it was. */
+    /** Runs the sample. The exit code is 1 if any restored byte differs. */
     public static void main(String[] arguments) throws IOException {
         Path above = arguments.length == 0 ? Files.createTempDirectory("file-backup") : Path.of(arguments[0]);
         System.exit(run(above, System.out) ? 0 : 1);
     }
 
     /**
-     * Runs all of it.
+     * Runs the backups and restores.
      *
      * @param above an empty folder
-     * @return whether all came back
+     * @return whether every restore was correct
      */
     static boolean run(Path above, PrintStream out) throws IOException {
         FileBackupSample sample = new FileBackupSample(above, out);
@@ -80,7 +81,7 @@ public final class FileBackupSample {
 
     private boolean restore(BackupRepository backups) throws IOException {
         boolean isAll = true;
-        // There is no plain copy of a folder that changes; the restore checks each piece by its hash.
+        // A backup of a changing folder has no plain copy; the restore verifies each chunk by its hash.
         for (Backup each : backups.backups()) {
             if (!moments.containsValue(each)) {
                 isAll &= backups.restore(each, above.resolve("hot-" + each.number()))
@@ -100,7 +101,7 @@ public final class FileBackupSample {
         return isAll;
     }
 
-    /** Deletes half of the files, writes into all, or adds others. */
+    /** Damages the folder. Way 0 deletes half of the files and adds others, 1 overwrites all, and 2 only adds files. */
     private void destroy(int way) throws IOException {
         List<Path> files = files(data);
         for (int i = 0; i < files.size(); i++) {

@@ -17,8 +17,8 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes to files of its own and remembers what the server has acknowledged. An operation that had no answer may have happened
- * or not; the next look at the file tells, and what it tells has to stay. For one thread at a time.
+ * Writes to its own files and records what the server has acknowledged. An unanswered operation may or may not have
+ * taken effect; the next read shows which, and that result must persist. Not thread-safe.
  */
 final class Client {
     private static final int FILES = 20;
@@ -28,7 +28,7 @@ final class Client {
     private final int number;
     private final Random random;
 
-    /** By name; null for a file that is not there. */
+    /** The acknowledged content by file name; null for a deleted file. */
     private final Map<String, @Nullable String> acknowledged = new HashMap<>();
 
     private @Nullable String openName;
@@ -82,9 +82,9 @@ final class Client {
     }
 
     /**
-     * Looks at every file.
+     * Reads and verifies every file.
      *
-     * @return how many are not as they were acknowledged
+     * @return the number of files that differ from their acknowledged content
      */
     int missing(int port) throws IOException, InterruptedException {
         int missing = 0;

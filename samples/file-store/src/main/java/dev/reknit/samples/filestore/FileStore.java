@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files, by name. What a call changed is safe on the disk when it returns; a checkpoint after each five hundred changes keeps
- * recovery short. Safe for use by several threads, one call at a time.
+ * The files, by name. A call's changes are durable when it returns; a checkpoint every 500 changes keeps recovery
+ * short. Safe for use by several threads, one call at a time.
  */
 @Checkpointed(name = "file-store", every = 500, keep = 2)
 class FileStore {
@@ -21,14 +21,14 @@ class FileStore {
 
     private long revision;
 
-    /** Puts a file in the place of what was there; returns its revision. */
+    /** Creates or replaces a file, and returns its revision. */
     @Journaled
     long put(String name, byte[] content) {
         files.put(name, new StoredFile(content, ++revision, Instant.now()));
         return revision;
     }
 
-    /** Deletes a file; whether there was one. */
+    /** Deletes a file, and returns whether it existed. */
     @Journaled
     boolean delete(String name) {
         StoredFile file = files.remove(name);
@@ -41,9 +41,9 @@ class FileStore {
     }
 
     /**
-     * Brings back the last version of a file that was deleted.
+     * Restores the last version of a deleted file.
      *
-     * @throws IllegalStateException if there is none, or a file of that name; the store is as it was
+     * @throws IllegalStateException if no such file was deleted, or the name is in use again; the store is rolled back
      */
     @Journaled
     void recover(String name) {
@@ -53,7 +53,7 @@ class FileStore {
         }
         revision++;
         if (files.put(name, file) != null) {
-            // What was changed so far is taken back.
+            // The exception rolls back the changes above.
             throw new IllegalStateException("there is another file " + name + "; delete it first");
         }
     }

@@ -3,7 +3,7 @@ package dev.reknit.samples.filestore;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The program: a file store, and what kills it. */
+/** The command line: runs the file store, or its crash test. */
 @Command(
         name = "file-store",
         mixinStandardHelpOptions = true,
@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
         description = "A file store that keeps what it has acknowledged, however its process ends.",
         subcommands = {Serve.class, Torture.class})
 public final class FileStoreSample {
-    /** Runs a command, and ends the program when it has ended. */
+    /** Runs a command and exits with its status. */
     public static void main(String[] arguments) {
         System.exit(commandLine().execute(arguments));
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
                     + "reknit.store.default.folder, for instance as a system property."
         })
 final class Serve implements Callable<Integer> {
-    /** What it prints first, followed by the port. */
+    /** The prefix of the first output line; the port follows it. */
     static final String READY = "listening on 127.0.0.1:";
 
     @Spec

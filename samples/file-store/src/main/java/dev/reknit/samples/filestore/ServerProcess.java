@@ -18,9 +18,9 @@ final class ServerProcess {
     }
 
     /**
-     * Starts it, and returns when it serves.
+     * Starts the server, and returns once it is listening.
      *
-     * @throws IOException if it ends before
+     * @throws IOException if the process exits before that
      */
     static ServerProcess start(Path folder) throws IOException {
         List<String> command = new ArrayList<>();

@@ -14,7 +14,7 @@ final class StoredFile {
         this.written = written;
     }
 
-    /** Not to be changed. */
+    /** Returns the content, which the caller must not modify. */
     byte[] content() {
         return content;
     }

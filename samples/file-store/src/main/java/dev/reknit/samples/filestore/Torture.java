@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command that kills the server while clients write, starts it again, and looks whether anything is missing. */
+/** The command that kills the server while clients write, restarts it, and checks for lost writes. */
 @Command(
         name = "torture",
         mixinStandardHelpOptions = true,
@@ -75,7 +75,7 @@ final class Torture implements Callable<Integer> {
         }
     }
 
-    /** Whether something was acknowledged, and nothing of it is missing. */
+    /** Returns whether at least one write was acknowledged and none was lost. */
     private boolean torture(Path where, long chosen) throws IOException, InterruptedException {
         HttpClient http = HttpClient.newHttpClient();
         List<Client> writers = new ArrayList<>();

@@ -1,6 +1,7 @@
 /**
- * A file store that keeps what it has acknowledged, however its process ends. Start reading at {@link
- * dev.reknit.samples.filestore.FileStore}, which holds the files; {@link dev.reknit.samples.filestore.FileServer} is its HTTP, and
+ * A file store whose acknowledged writes survive any crash. Start reading at
+ * {@link dev.reknit.samples.filestore.FileStore}, which holds the files;
+ * {@link dev.reknit.samples.filestore.FileServer} serves them over HTTP, and
  * {@link dev.reknit.samples.filestore.Torture} kills the server while clients write.
  */
 @NullMarked

@@ -31,7 +31,7 @@ public final class LoadBalancer {
         this.stepMillis = stepMillis;
     }
 
-    /** What happens to the servers at the beginning of a second. */
+    /** The fault or repair that is applied to the servers at the start of a step. */
     private interface Happening {
         void run() throws IOException, InterruptedException;
     }
@@ -39,9 +39,9 @@ public final class LoadBalancer {
     private record Step(String text, Happening happening) {}
 
     /**
-     * Runs it. The exit code is 1 if a client's call failed, or the majority told a wrong price.
+     * Runs the sample. The exit code is 1 if any call failed or returned a wrong price.
      *
-     * @param args how many milliseconds a line stands for; 1000 if there is none
+     * @param args the duration of each step in milliseconds; 1000 by default
      */
     public static void main(String[] args) throws Exception {
         System.exit(run(args.length == 0 ? 1_000 : Long.parseLong(args[0])));

@@ -7,14 +7,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executors;
 
-/** A server that tells prices; it can be told to be slow, or to lie. Ends with the program that started it. */
+/** A price server that can be made slow, or made to return wrong prices. It exits when its parent process does. */
 public final class PriceServer {
     private static volatile int delayMillis;
     private static volatile int lie;
 
     private PriceServer() {}
 
-    /** The price that an honest server tells. */
+    /** Returns the correct price of an item. */
     static int price(String item) {
         return Math.floorMod(item.hashCode(), 900) + 100;
     }
@@ -45,7 +45,7 @@ public final class PriceServer {
         server.start();
         System.out.println(server.getAddress().getPort());
         while (System.in.read() >= 0) {
-            // Nothing is sent; the end of the stream is the end of the parent.
+            // The parent sends nothing; end of stream means that it has exited.
         }
         System.exit(0);
     }

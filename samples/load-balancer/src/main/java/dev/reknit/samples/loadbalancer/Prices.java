@@ -4,7 +4,7 @@ import dev.reknit.Probe;
 import java.io.IOException;
 import java.net.URI;
 
-/** What every server can do. */
+/** The interface of a price server. */
 interface Prices {
     int price(String item) throws IOException, InterruptedException;
 

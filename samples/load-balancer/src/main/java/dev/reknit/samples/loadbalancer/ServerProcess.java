@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A server in a process of its own, and the client's way to it. It keeps its port when it is started again. */
+/** A server in a child process, and the HTTP client for it. The server keeps its port across restarts. */
 final class ServerProcess implements Prices, AutoCloseable {
     private final String name;
     private final HttpClient client = HttpClient.newHttpClient();
@@ -51,7 +51,7 @@ final class ServerProcess implements Prices, AutoCloseable {
         }
     }
 
-    /** Stops the process without ending it, or lets it go on. */
+    /** Suspends the process (SIGSTOP) or resumes it (SIGCONT). */
     void freeze(boolean frozen) throws IOException, InterruptedException {
         Process running = process;
         if (running != null && running.isAlive()) {
@@ -61,7 +61,7 @@ final class ServerProcess implements Prices, AutoCloseable {
         }
     }
 
-    /** Has it do something: {@code slow/300}, {@code lie/1}. */
+    /** Sends a control command, such as {@code slow/300} or {@code lie/1}. */
     void tell(String command) throws IOException, InterruptedException {
         get(command);
     }
@@ -87,7 +87,7 @@ final class ServerProcess implements Prices, AutoCloseable {
                 .body();
     }
 
-    /** How many answers the client had from it since this was asked last. */
+    /** Returns the number of prices received from this server since the last call of this method. */
     int takeAnswers() {
         return answers.getAndSet(0);
     }

@@ -5,7 +5,7 @@ import dev.reknit.Strategy;
 import java.io.IOException;
 import java.util.List;
 
-/** The client: it asks one thing, and has no line about servers that fail. */
+/** The client. It makes plain calls, and contains no code that handles server failures. */
 final class Shop {
     private final List<? extends Prices> servers;
 

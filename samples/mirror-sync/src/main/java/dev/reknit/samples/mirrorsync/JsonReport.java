@@ -8,11 +8,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What is printed for programs: one JSON object on one line. */
+/** The machine-readable report: one JSON object on one line. */
 final class JsonReport {
     private JsonReport() {}
 
-    /** The object. */
+    /** Formats an outcome as JSON. */
     static String of(Outcome run) {
         Map<String, Object> mirrors = new LinkedHashMap<>();
         for (String each : run.mirrors()) {

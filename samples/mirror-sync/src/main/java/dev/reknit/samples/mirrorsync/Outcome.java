@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How a run went.
+ * The result of a run.
  *
- * @param mirrors their names
- * @param seed what the faults were made from
+ * @param mirrors the names of the mirrors
+ * @param seed the seed of the fault plan
  * @param level how many faults were asked for
- * @param done what the mirrors did
- * @param noticed what the client noticed of it
- * @param counts what Reknit did about it
+ * @param done the faults that the mirrors injected
+ * @param noticed the faults that the client observed
+ * @param counts the actions that Reknit took
  * @param files how many files were to be copied
  * @param bytes how many bytes they have
  * @param took from the first request to the last file
@@ -32,15 +32,12 @@ record Outcome(
         Duration took,
         List<String> problems) {
 
-    /**
-     * Whether a fault of a mirror is one that the client must have noticed as often as it was
-     * done.
-     */
+    /** Whether the client must observe this kind of fault as often as it was injected. */
     static boolean isComparable(Fault fault) {
         return fault != Fault.DIE && fault != Fault.REFUSE;
     }
 
-    /** How often the client must have noticed a fault; a death looks like a reset. */
+    /** Returns how often the client must have observed a fault. It sees a mirror's death as a connection reset. */
     int due(String mirror, Fault fault) {
         int deaths = fault == Fault.RESET ? done.count(mirror, Fault.DIE) : 0;
         return done.count(mirror, fault) + deaths;

@@ -22,16 +22,16 @@ import java.util.function.Consumer;
  * @param tree what the mirrors serve
  * @param target an empty folder
  * @param mirrors how many mirrors
- * @param seed what the faults are made from
+ * @param seed the seed of the fault plan
  * @param level how many faults
  * @param timeout how long the client waits for a connection, or the next bytes
  */
 record Run(Tree tree, Path target, int mirrors, long seed, Level level, Duration timeout) {
 
     /**
-     * Does it. What goes wrong with the copy is in the outcome.
+     * Executes the run. Copy failures are reported in the outcome, not thrown.
      *
-     * @param copied told of each file that is in place
+     * @param copied notified of each completed file
      * @throws IOException if a mirror cannot be started, or a folder cannot be read
      */
     Outcome execute(Consumer<Entry> copied) throws IOException {

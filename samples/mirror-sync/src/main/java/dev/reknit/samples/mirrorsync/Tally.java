@@ -18,9 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what Reknit says that it did, and from the failures in its events what each mirror did
- * to the client. One failure may be in several events and is counted once. Safe for use by
- * several threads.
+ * Counts Reknit's actions from its events, and derives each mirror's faults from the failures in those events. A
+ * failure that appears in several events is counted once. Safe for use by several threads.
  */
 final class Tally implements Listener {
     private final Ledger noticed = new Ledger();
@@ -34,15 +33,15 @@ final class Tally implements Listener {
     private int restores;
 
     /**
-     * How often Reknit did what.
+     * The number of actions of each kind.
      *
-     * @param retries attempts that were made again
+     * @param retries attempts that were retried
      * @param recoveries calls that succeeded after a retry
-     * @param failovers calls that went on to another mirror
-     * @param ejections mirrors passed over for a while
+     * @param failovers calls that failed over to another mirror
+     * @param ejections temporary ejections of a mirror
      * @param returns ejected mirrors that served again
      * @param fallbacks files left for the next attempt at their batch
-     * @param restores batches that were taken back from the index
+     * @param restores batches that were rolled back in the index
      */
     record Counts(
             int retries, int recoveries, int failovers, int ejections, int returns, int fallbacks, int restores) {}
@@ -82,7 +81,7 @@ final class Tally implements Listener {
         }
     }
 
-    /** Takes apart a failure that names the mirrors itself. */
+    /** Records a failure that itself identifies the mirrors at fault. */
     private void notice(@Nullable Throwable failure) {
         if (failure instanceof BusyException busy) {
             notice(busy.mirror(), busy);
@@ -100,7 +99,7 @@ final class Tally implements Listener {
         }
     }
 
-    /** What a mirror did if this is what the client got; null if it was not the mirror. */
+    /** Returns the fault that causes this client-side failure, or null if no mirror caused it. */
     static @Nullable Fault fault(Throwable failure) {
         if (failure instanceof BusyException) {
             return Fault.BUSY;

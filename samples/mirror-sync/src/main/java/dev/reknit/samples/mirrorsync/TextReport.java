@@ -3,7 +3,7 @@ package dev.reknit.samples.mirrorsync;
 import dev.reknit.samples.mirrorsync.server.Fault;
 import java.util.Locale;
 
-/** What is printed for people. */
+/** The human-readable report. */
 final class TextReport {
     private static final String ROW = "  %-24s";
     private static final String CELL = "%12s";

@@ -7,14 +7,11 @@ import dev.reknit.samples.mirrorsync.server.Level;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Says what is wrong with a run beyond the bytes: an index that was not taken back, faults that
- * nobody survived.
- */
+/** Checks a run for problems other than wrong bytes: a missed rollback of the index, or faults that Reknit missed. */
 final class Verdict {
     private Verdict() {}
 
-    /** What the index has, against what there was to copy. */
+    /** Compares the index with the manifest. */
     static List<String> ofIndex(Index index, Manifest manifest) {
         List<String> problems = new ArrayList<>();
         if (index.paths().size() != manifest.entries().size()) {
@@ -28,7 +25,7 @@ final class Verdict {
         return problems;
     }
 
-    /** What the mirrors did, against what Reknit says that it did. */
+    /** Compares the injected faults with Reknit's events. */
     static List<String> ofEvents(Outcome run) {
         List<String> problems = new ArrayList<>();
         if (run.level() == Level.NONE) {
@@ -45,8 +42,8 @@ final class Verdict {
     }
 
     /**
-     * Each fault makes one request fail. On a slow machine the client's timeout may come before the
-     * fault does, and what the client notices is a stall; so stalls too many stand for other faults.
+     * Checks that the client observed every fault. On a slow machine it may time out before the fault occurs and
+     * observe a stall instead, so each surplus stall excuses one unobserved fault.
      */
     private static void unnoticed(Outcome run, List<String> problems) {
         for (String mirror : run.mirrors()) {
@@ -67,7 +64,7 @@ final class Verdict {
         }
     }
 
-    /** A plan with faults blacks one file out, so each of these must have happened. */
+    /** A plan with faults makes at least one file fail on all mirrors, so each of these actions must have occurred. */
     private static void missing(Tally.Counts counts, List<String> problems) {
         missing("retry", counts.retries(), problems);
         missing("failover", counts.failovers(), problems);

@@ -4,7 +4,7 @@ import dev.reknit.RetryAfter;
 import java.io.IOException;
 import java.time.Duration;
 
-/** A mirror answered 503 and said when to come back. */
+/** Thrown when a mirror responds with 503 and a {@code Retry-After} delay. */
 public final class BusyException extends IOException implements RetryAfter {
     private static final long serialVersionUID = 1;
 

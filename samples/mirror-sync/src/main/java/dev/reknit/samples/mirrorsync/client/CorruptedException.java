@@ -2,7 +2,7 @@ package dev.reknit.samples.mirrorsync.client;
 
 import java.io.IOException;
 
-/** What arrived is not what was asked for. */
+/** Thrown when downloaded content fails verification. */
 public final class CorruptedException extends IOException {
     private static final long serialVersionUID = 1;
 

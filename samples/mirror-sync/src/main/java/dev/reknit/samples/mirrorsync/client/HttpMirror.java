@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A mirror that is reached by HTTP/1.1. A mirror that is busy is asked once more, when it said
- * that it would be ready; any other failure is the caller's.
+ * A mirror accessed over HTTP/1.1. A request to a busy mirror is retried once, after its {@code Retry-After} delay. Any
+ * other failure propagates to the caller.
  */
 public final class HttpMirror implements Mirror {
     /** The name under which a mirror serves its manifest. */
@@ -60,14 +60,14 @@ public final class HttpMirror implements Mirror {
         }
     }
 
-    /** Writes what the mirror sends; its SHA-256. */
+    /** Downloads a path to a stream, and returns the SHA-256 of the content. */
     private String download(String path, OutputStream to) throws IOException {
         HttpURLConnection connection = get(path);
         try (InputStream in = connection.getInputStream()) {
             Sha256.Copy copy = Sha256.copy(in, to);
             long expected = connection.getContentLengthLong();
             if (copy.bytes() < expected) {
-                // HttpURLConnection takes the end of the connection for the end of the body.
+                // HttpURLConnection treats a closed connection as the end of the body.
                 throw new EOFException(path + " ended after " + copy.bytes() + " of " + expected + " bytes");
             }
             return copy.sha256();

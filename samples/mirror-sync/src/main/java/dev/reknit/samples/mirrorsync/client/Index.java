@@ -10,9 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What has been copied. A batch is in it as a whole or not at all: when one of its files is
- * missing, Reknit puts the index back to what it was before the batch, and has the batch done
- * again.
+ * The files copied so far. Batches are added atomically: if a file is missing, Reknit rolls the index back and retries
+ * the batch.
  */
 public final class Index {
     private final TreeMap<String, Entry> done = new TreeMap<>();
@@ -27,7 +26,7 @@ public final class Index {
     }
 
     /**
-     * Copies the files of a batch and enters them.
+     * Copies the files of a batch and adds them to the index.
      *
      * @throws IncompleteBatchException if some are missing after the last attempt; the index is
      *     as before

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What there is to copy. As text, a line {@code SHA-256 SIZE PATH} for each file, and a last
- * line with the SHA-256 of all lines before it, since a mirror may corrupt the manifest as well.
+ * The list of files to copy. Its text form has a line {@code SHA-256 SIZE PATH} for each file, and a last line with the
+ * SHA-256 of all lines before it, since a mirror may corrupt the manifest as well.
  *
  * @param entries the files, in the order in which they are copied
  */

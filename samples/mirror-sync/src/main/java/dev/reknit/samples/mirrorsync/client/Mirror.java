@@ -3,9 +3,9 @@ package dev.reknit.samples.mirrorsync.client;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Somewhere the files can be had from. */
+/** A source from which files can be downloaded. */
 public interface Mirror {
-    /** Asks what there is. */
+    /** Downloads the list of files. */
     Manifest manifest() throws IOException;
 
     /**

@@ -14,10 +14,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Copies every file of a manifest from several mirrors to a folder. All that it does about
- * mirrors that fail is in its annotations: the field {@code mirror} stands for all mirrors, each
- * file is tried again when all of them failed, and is left for the next attempt at its batch
- * when that was in vain.
+ * Copies every file of a manifest from several mirrors to a folder. All failure handling is in the annotations. The
+ * field {@code mirror} balances over all mirrors. A file is retried if all of them fail, and is left for the next
+ * attempt at its batch once the retries are exhausted.
  */
 public final class Sync {
     /** How often a file is tried again within one attempt at its batch. */
@@ -41,9 +40,9 @@ public final class Sync {
     /**
      * Creates a job.
      *
-     * @param mirrors where the files can be had
+     * @param mirrors the mirrors to download from
      * @param target an empty folder
-     * @param copied told of each file when it is in place
+     * @param copied notified of each completed file
      */
     public Sync(List<? extends Mirror> mirrors, Path target, Consumer<Entry> copied) {
         this.mirrors = List.copyOf(mirrors);
@@ -84,7 +83,7 @@ public final class Sync {
     boolean copy(Entry entry) throws IOException {
         Path file = target.resolve(entry.path());
         if (Files.exists(file)) {
-            return true; // Moved there, whole, by an earlier attempt at its batch.
+            return true; // An earlier attempt at this batch has completed the file.
         }
         Files.createDirectories(file.getParent());
         Path part = file.resolveSibling(file.getFileName() + ".part");

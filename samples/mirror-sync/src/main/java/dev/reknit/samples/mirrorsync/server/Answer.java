@@ -10,10 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One request and its answer, on a connection that serves no other: as much of HTTP/1.1 as that
- * takes.
- */
+/** Handles the single request of a connection, with a minimal subset of HTTP/1.1. */
 final class Answer {
     private static final int REQUEST_LIMIT = 8192;
 
@@ -27,7 +24,7 @@ final class Answer {
         this.out = socket.getOutputStream();
     }
 
-    /** Reads the request; its path, decoded, without the slash before it. */
+    /** Reads the request, and returns its decoded path without the leading slash. */
     String path() throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
@@ -49,7 +46,7 @@ final class Answer {
         head(status, headers + "Content-Length: 0\r\n");
     }
 
-    /** Sends a body, spoilt by a fault; for null as it is. */
+    /** Sends a body with a fault injected, or intact if the fault is null. */
     void send(Tree.Content content, @Nullable Fault fault) throws IOException {
         head("200 OK", "Content-Length: " + content.size() + "\r\n");
         long half = content.size() / 2;
@@ -69,7 +66,7 @@ final class Answer {
             }
             case STALL -> {
                 while (in.read() >= 0) {
-                    // Until the client has had enough and closes.
+                    // Wait until the client times out and closes the connection.
                 }
             }
             case RESET, DIE -> socket.setSoLinger(true, 0);

@@ -8,7 +8,7 @@ public enum Fault {
     /** Half of the body arrives, then the connection is reset. */
     RESET("reset the connection"),
 
-    /** The body has its length, but not its bytes. */
+    /** The body has the correct length, but one byte is wrong. */
     CORRUPT("sent corrupted bytes"),
 
     /** Half of the body arrives, then the connection is closed. */
@@ -20,7 +20,7 @@ public enum Fault {
     /** The mirror dies half-way through an answer; to the client, a reset. It returns later. */
     DIE("died"),
 
-    /** Nobody listens, since the mirror is dead; it is the client that counts these. */
+    /** The connection is refused because the mirror is down. Only the client counts this fault. */
     REFUSE("refused connections");
 
     private final String told;
@@ -29,7 +29,7 @@ public enum Fault {
         this.told = told;
     }
 
-    /** What it is called in a sentence about a mirror. */
+    /** Returns a past-tense phrase that describes this fault, such as "stalled". */
     public String told() {
         return told;
     }

@@ -12,21 +12,20 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each mirror does to each request. Made from a seed: the n-th request of a mirror meets
- * the same fate in every run, unless it is for a file that is blacked out. Safe for use by
- * several threads.
+ * A seeded plan of faults. The n-th request to a mirror gets the same fault in every run. The exceptions are requests
+ * for a blacked-out file, which fail on every mirror for a while. Safe for use by several threads.
  */
 public final class FaultPlan implements Faults {
     private static final List<Fault> DECK =
             List.of(Fault.STALL, Fault.RESET, Fault.CORRUPT, Fault.TRUNCATE, Fault.BUSY);
 
-    /** What a blacked-out file meets: faults that end at once. */
+    /** The faults for a blacked-out file. All fail without delay. */
     private static final List<Fault> BLACKOUT = List.of(Fault.CORRUPT, Fault.RESET, Fault.TRUNCATE);
 
     private final double rate;
     private final List<Deals> mirrors = new ArrayList<>();
 
-    /** How many more requests for a file are spoilt, whichever mirror they go to. */
+    /** The number of requests for each blacked-out file that must still fail, on any mirror. */
     private final Map<String, Integer> blackouts = new HashMap<>();
 
     /**
@@ -34,7 +33,7 @@ public final class FaultPlan implements Faults {
      *
      * @param mirrors how many there are
      * @param entries the files they serve
-     * @param blackout how many requests for a blacked-out file are spoilt
+     * @param blackout the number of requests that fail for each blacked-out file
      */
     public FaultPlan(long seed, Level level, int mirrors, List<Entry> entries, int blackout) {
         rate = level.rate();
@@ -67,10 +66,7 @@ public final class FaultPlan implements Faults {
         return BLACKOUT.get(left % BLACKOUT.size());
     }
 
-    /**
-     * The faults of one mirror: as from a shuffled deck, so that each kind comes before any
-     * comes again.
-     */
+    /** The faults of one mirror, drawn from a shuffled deck so that every kind occurs before any repeats. */
     private static final class Deals {
         private final Random random;
         private final int deathAt;

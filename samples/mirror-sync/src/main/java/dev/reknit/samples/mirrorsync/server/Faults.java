@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Faults {
     /**
-     * The fate of the next request for a file to a mirror.
+     * Returns the fault to inject into the next request for a file from a mirror.
      *
      * @param mirror the number of the mirror, from 0
-     * @return null if it is answered well
+     * @return null if the request is to succeed
      */
     @Nullable
     Fault next(int mirror, String path);

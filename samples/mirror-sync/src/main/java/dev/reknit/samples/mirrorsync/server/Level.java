@@ -6,14 +6,13 @@ public enum Level {
     NONE(0, 0),
 
     /**
-     * About every sixth answer is spoilt, one file is spoilt everywhere for a while, and one
-     * mirror dies and returns.
+     * About one response in six is faulty, one file fails on all mirrors for a while, and one mirror dies and restarts.
      */
     SOME(0.16, 1),
 
     /**
-     * About every third answer is spoilt, two files are spoilt everywhere for a while, and each
-     * mirror dies and returns.
+     * About one response in three is faulty, two files fail on all mirrors for a while, and each mirror dies and
+     * restarts.
      */
     MANY(0.33, 2);
 
@@ -25,15 +24,12 @@ public enum Level {
         this.blackouts = blackouts;
     }
 
-    /** The share of answers that are spoilt. */
+    /** Returns the fraction of responses that are faulty. */
     double rate() {
         return rate;
     }
 
-    /**
-     * How many files are spoilt on every mirror, until the client has asked often enough to give
-     * up once.
-     */
+    /** Returns the number of files that fail on every mirror until the client has exhausted its retries once. */
     int blackouts() {
         return blackouts;
     }

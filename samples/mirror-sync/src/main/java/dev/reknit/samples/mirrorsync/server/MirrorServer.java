@@ -45,9 +45,8 @@ public final class MirrorServer implements Closeable {
      * Starts a mirror.
      *
      * @param number its number, from 0
-     * @param faults what it does to each request; not asked about empty files, which cannot be
-     *     spoilt
-     * @param ledger told of each fault
+     * @param faults chooses the fault for each request; not consulted for empty files, which have no body to damage
+     * @param ledger records each injected fault
      * @param scheduler brings the mirror back after it died
      */
     public MirrorServer(int number, Tree tree, Faults faults, Ledger ledger, Scheduler scheduler) throws IOException {
@@ -134,7 +133,7 @@ public final class MirrorServer implements Closeable {
         }
     }
 
-    /** Before the client can notice, so that nothing is noticed that is not in the ledger. */
+    /** Records a fault before the client can observe it, so that every observed fault is in the ledger. */
     private void enter(Fault fault, String path) throws IOException {
         log.info("{} ({})", fault.told(), path);
         ledger.add(name, fault);

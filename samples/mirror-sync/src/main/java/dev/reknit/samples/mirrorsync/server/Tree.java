@@ -23,7 +23,7 @@ public final class Tree {
     private final Manifest manifest;
     private final byte[] manifestBytes;
 
-    /** Something to send. */
+    /** A response body. */
     record Content(long size, InputStream stream) {}
 
     private Tree(Path root, Manifest manifest) {
@@ -51,7 +51,7 @@ public final class Tree {
         return root;
     }
 
-    /** What is in it. */
+    /** Returns the manifest of the files. */
     public Manifest manifest() {
         return manifest;
     }
