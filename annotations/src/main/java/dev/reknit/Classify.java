@@ -45,9 +45,9 @@ public @interface Classify {
     boolean causes() default false;
 
     /**
-     * Declares that the client neither follows redirects, nor reconnects or retries by itself. A failure to connect then
-     * proves that no request was sent, so a call that is not idempotent is repeated after it. Without this, it proves
-     * that only for a client whose settings the runtime can read. Example: {@code connectsOnce = true}.
+     * Declares that the client neither follows redirects, nor reconnects or retries by itself. A failure to connect, or
+     * status 408 or 429, then proves that no request was executed, so a call that is not idempotent is repeated after
+     * it. Without this, it proves that only for a client whose settings the runtime can read. Example: {@code connectsOnce = true}.
      */
     boolean connectsOnce() default false;
 

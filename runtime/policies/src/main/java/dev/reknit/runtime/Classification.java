@@ -401,6 +401,29 @@ public final class Classification {
         return found;
     }
 
+    /** Returns whether an outcome has a status that may be the answer to a redirected request, without showing it. */
+    boolean mayHideRedirect(@Nullable Object outcome) {
+        if (!readsHttp || connectsOnce || outcome == null) {
+            return false;
+        }
+        try {
+            if (!(outcome instanceof Throwable failure)) {
+                return HttpMessages.hidesRedirects(outcome);
+            }
+            for (Throwable each : Causes.of(failure)) {
+                if ((HttpMessages.hidesRedirects(each) && HttpMessages.status(each) > 0)
+                        || (each instanceof ResultRejectedException rejected && mayHideRedirect(rejected.result()))
+                        || Causes.members(each).stream().anyMatch(this::mayHideRedirect)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (RuntimeException broken) {
+            report(broken);
+            return true;
+        }
+    }
+
     private boolean seemsIdempotent(Method method, @Nullable Object[] arguments) {
         try {
             for (Classifier each : classifiers) {

@@ -137,6 +137,11 @@ final class Repeats {
             return null;
         }
         if (condition == Repeat.ALWAYS) {
+            if (mayFollowRedirect(outcome, callee)) {
+                return new Objection(
+                        "the status may be that of a redirect's target, after the request was executed",
+                        "turn off the client's redirects, and set Classify.connectsOnce; or " + DECLARE);
+            }
             return outcome instanceof Throwable failure && !provesNotSent(failure, callee)
                     ? new Objection(
                             "the client may have sent the request before it failed to connect",
@@ -190,6 +195,13 @@ final class Repeats {
             }
         }
         return false;
+    }
+
+    private boolean mayFollowRedirect(@Nullable Object outcome, @Nullable Object callee) {
+        return classification.mayHideRedirect(outcome)
+                && idempotency(callee, outcome) != Idempotency.IDEMPOTENT
+                && !FirstConnection.followsNoRedirects(
+                        code(callee), callee == null ? run.self() : callee, run.arguments());
     }
 
     private boolean provesNotSent(Throwable failure, @Nullable Object callee) {

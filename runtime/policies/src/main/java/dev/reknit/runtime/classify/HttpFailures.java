@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * an answer. {@code Retry-After} gives the delay.
  *
  * <p>A call that may have been executed is repeated only if it is declared {@link dev.reknit.Idempotent}, or its HTTP
- * method is known to be GET, HEAD, OPTIONS, TRACE, PUT or DELETE. The method is taken from the outcome, the arguments,
+ * method is known to be idempotent, as GET and PUT are. The method is taken from the outcome, the arguments,
  * the annotations of a client interface, and the calls in the guarded code.
  */
 public final class HttpFailures implements Classifier, ReadsHttp {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The stack traces show which libraries lie between the application and the socket. Each must be known to add no
  * connection. {@code HttpURLConnection} shows a second connection in its frames. The JDK's {@code HttpClient} and OkHttp
  * do not, so the client is looked up in the fields that the call can reach, and asked. The nearest clients decide; if
- * there is none, nothing is proven.
+ * there is none, nothing is proven. The same search shows whether a response can have followed a redirect.
  */
 public final class FirstConnection {
     /** Packages that pass a request on once. */
@@ -35,8 +35,6 @@ public final class FirstConnection {
     private static final Pattern SECOND_CONNECTION =
             Pattern.compile("followRedirect0?|parseHTTP(Header)?|writeRequests");
 
-    private static final Getter JDK_REDIRECTS = Getter.of("followRedirects", "java.net.http.HttpClient");
-    private static final Getter OK_REDIRECTS = Getter.of("followRedirects", "okhttp3.OkHttpClient");
     private static final Getter OK_RECONNECTS = Getter.of("retryOnConnectionFailure", "okhttp3.OkHttpClient");
 
     /** Enough for the proxy of an HTTP interface, its adapter, its client and their request factories. */
@@ -86,8 +84,22 @@ public final class FirstConnection {
             return false;
         }
         try {
-            return connectOnce(frames, "jdk.internal.net.http.", JDK_REDIRECTS, code, self, arguments)
-                    && connectOnce(frames, "okhttp3.", OK_REDIRECTS, code, self, arguments);
+            return connectOnce(frames, "jdk.internal.net.http.", Redirects.JDK, code, self, arguments)
+                    && connectOnce(frames, "okhttp3.", Redirects.OKHTTP, code, self, arguments);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns whether a call can reach a client, and none that follows redirects. A response does not show which client
+     * has received it, so all of them count.
+     *
+     * @param self the object or pool member that was called; null for a static method
+     */
+    public static boolean followsNoRedirects(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments) {
+        try {
+            return !code.configuresClient() && from(code, self, arguments).noneRedirects();
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
@@ -125,13 +137,34 @@ public final class FirstConnection {
         if (frames.stream().noneMatch(each -> each.getClassName().startsWith(library))) {
             return true;
         }
+        return !code.configuresClient() && from(code, self, arguments).nearestConnectOnce(redirects);
+    }
+
+    private static FirstConnection from(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments)
+            throws IllegalAccessException {
         FirstConnection search = new FirstConnection();
         for (Field each : code.staticFields()) {
             search.add(each.get(null));
         }
         search.add(self);
         Stream.of(arguments).forEach(search::add);
-        return !code.configuresClient() && search.nearestConnectOnce(redirects);
+        return search;
+    }
+
+    private boolean noneRedirects() throws ReflectiveOperationException {
+        boolean found = false;
+        // The list grows, up to MAX_OBJECTS.
+        for (int i = 0; i < next.size(); i++) {
+            Boolean follows = Redirects.areFollowedBy(next.get(i));
+            if (follows == null) {
+                addParts(next.get(i));
+            } else if (follows) {
+                return false;
+            } else {
+                found = true;
+            }
+        }
+        return found;
     }
 
     private boolean nearestConnectOnce(Getter redirects) throws IllegalAccessException {

@@ -29,6 +29,7 @@ public final class HttpMessages {
 
     private static final Getter SPRING_STATUS = Getter.of("value", SPRING + "HttpStatusCode", SPRING + "HttpStatus");
     private static final Getter SPRING_HEADER = Getter.byKey("getFirst", SPRING + "HttpHeaders");
+    private static final Getter AWS_STATUS = Getter.of("statusCode", AWS + "core.exception.SdkServiceException");
 
     /** The wrappers of responses, outermost first. */
     private static final Getter[] WRAPPERS = {
@@ -171,12 +172,13 @@ public final class HttpMessages {
     }
 
     private static Format aws() {
-        Getter status = Getter.of("statusCode", AWS + "core.exception.SdkServiceException");
         Getter details = Getter.of("awsErrorDetails", AWS + "awscore.exception.AwsServiceException");
         Getter http = Getter.of("sdkHttpResponse", AWS + "awscore.exception.AwsErrorDetails");
         Getter header = Getter.byKey("firstMatchingHeader", AWS + "http.SdkHttpResponse");
         return new Format(
-                status, status::readInt, (failure, name) -> header.read(http.read(details.read(failure)), name));
+                AWS_STATUS,
+                AWS_STATUS::readInt,
+                (failure, name) -> header.read(http.read(details.read(failure)), name));
     }
 
     /** Returns whether objects of a type have a status that this class can read. */
@@ -254,6 +256,12 @@ public final class HttpMessages {
                 JDK_PREVIOUS.read(response) instanceof Optional<?> previous
                         ? previous.orElse(null)
                         : OK_PREVIOUS.read(response));
+    }
+
+    /** Returns whether a response or exception would not show a redirect, as those of Spring, Feign and Apache. */
+    public static boolean hidesRedirects(Object outcome) {
+        Class<?> type = unwrap(outcome).getClass();
+        return isReadable(type) && !JDK_PREVIOUS.isOf(type) && !OK_PREVIOUS.isOf(type) && !AWS_STATUS.isOf(type);
     }
 
     /** Returns whether an exception of Spring shows that a response has arrived, but its body cannot be converted. */

@@ -13,11 +13,16 @@ public enum Idempotency {
     /** A request is not idempotent. */
     NOT_IDEMPOTENT;
 
-    /** Classifies the name of an HTTP method by RFC 9110, section 9.2.2. Null or empty stands for no request. */
+    /**
+     * Classifies the name of an HTTP method by RFC 9110, section 9.2.2, which includes the safe methods of other
+     * specifications. Null or empty stands for no request.
+     */
     static Idempotency ofMethod(@Nullable Object name) {
         return switch (name == null ? "" : name.toString()) {
-            case "" -> NO_REQUEST;
+            // Spring reports UNKNOWN for a response that was built without a request.
+            case "", "UNKNOWN" -> NO_REQUEST;
             case "GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE" -> IDEMPOTENT;
+            case "QUERY", "PROPFIND", "REPORT", "SEARCH" -> IDEMPOTENT;
             default -> NOT_IDEMPOTENT;
         };
     }

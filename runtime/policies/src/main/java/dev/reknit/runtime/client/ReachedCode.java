@@ -11,15 +11,18 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -158,7 +161,7 @@ public record ReachedCode(
 
     /**
      * Finds a method that is declared not idempotent, and that another method may call on a thread which Reknit does
-     * not know: from a lambda that it passes to an executor, a stage or a publisher.
+     * not know: from a lambda or task that it, or a method that it calls, passes to an executor, a stage or a publisher.
      *
      * @param lazy whether the method returns a publisher, so that even its direct calls may do their work elsewhere
      * @return the name of the called method; empty if there is none
@@ -167,10 +170,29 @@ public record ReachedCode(
         return KNOWN.get(method.getDeclaringClass()).elsewhere.computeIfAbsent(method, any -> {
             Walk walk = new Walk(method.getDeclaringClass(), declarations);
             walk.begin(method);
-            walk.keepOtherThreads(method.getName(), lazy);
+            List<Use> own = tasks(walk.ahead);
+            walk.skipBody(method.getName());
             walk.visitAll();
-            return walk.nonIdempotent;
+            if (lazy) {
+                return walk.nonIdempotent;
+            }
+            if (!walk.leavesThread) {
+                return "";
+            }
+            // Its own lambdas may reach the executor as the arguments of another method.
+            Walk elsewhere = new Walk(method.getDeclaringClass(), declarations);
+            elsewhere.ahead.addAll(own);
+            elsewhere.ahead.addAll(walk.handedOver);
+            elsewhere.visitAll();
+            return elsewhere.nonIdempotent;
         });
+    }
+
+    /** Returns the lambdas and new objects, which may be run by another thread. */
+    private static List<Use> tasks(Collection<Use> uses) {
+        return uses.stream()
+                .filter(each -> each.kind() == Kind.LAMBDA || each.name().equals("<init>"))
+                .toList();
     }
 
     /** Finds the method that a class declares or inherits, passing over the proxies of containers. */
@@ -201,6 +223,11 @@ public record ReachedCode(
         private final List<Use> ofLibraries = new ArrayList<>();
         private final List<Method> callbacks = new ArrayList<>();
         private final List<Field> staticFields = new ArrayList<>();
+
+        /** The tasks of the methods that pass work to another thread. */
+        private final List<Use> handedOver = new ArrayList<>();
+
+        private boolean leavesThread;
         private Idempotency found = Idempotency.NO_REQUEST;
         private String nonIdempotent = "";
         private int methods;
@@ -222,16 +249,9 @@ public record ReachedCode(
                             || each.startsWith(method.getName() + "_aroundBody"));
         }
 
-        void keepOtherThreads(String name, boolean lazy) {
+        void skipBody(String name) {
             ahead.removeIf(
                     each -> each.name().startsWith("reknit$") && each.name().endsWith(name));
-            if (!lazy) {
-                boolean leaves = ahead.stream()
-                        .anyMatch(each -> OTHER_THREAD
-                                .matcher(each.owner() + "#" + each.name())
-                                .matches());
-                ahead.removeIf(each -> !leaves || (each.kind() != Kind.LAMBDA && !isAnonymous(each)));
-            }
         }
 
         void visitAll() {
@@ -272,6 +292,9 @@ public record ReachedCode(
             if (owner == null || isField) {
                 ofLibraries.add(use);
             }
+            if (owner == null && !isField && !use.owner().startsWith("java.")) {
+                found = found.and(ofClientInterface(use));
+            }
             if (owner == null || isOfRuntime(owner)) {
                 return;
             }
@@ -280,9 +303,22 @@ public record ReachedCode(
                         .filter(each -> each.getName().equals(use.name()) && each.trySetAccessible())
                         .forEach(staticFields::add);
             } else if (use.name().equals("<init>")) {
-                enter(owner, each -> isAnonymous(use) || each.equals(use.name() + use.descriptor()));
+                boolean whole = isAnonymous(use) || (isTask(owner) && owner != origin);
+                enter(owner, each -> whole || each.equals(use.name() + use.descriptor()));
             } else {
                 call(resolve(owner, use.name(), use.descriptor()), use);
+            }
+        }
+
+        /** The interface of a client often comes in a library of the service that it calls. */
+        private Idempotency ofClientInterface(Use use) {
+            try {
+                Class<?> owner = Class.forName(use.owner(), false, origin.getClassLoader());
+                return owner.isInterface() && owner.getClassLoader() != null
+                        ? RequestMethods.ofAnnotations(resolve(owner, use.name(), use.descriptor()))
+                        : Idempotency.NO_REQUEST;
+            } catch (ReflectiveOperationException | LinkageError optionalDependency) {
+                return Idempotency.NO_REQUEST;
             }
         }
 
@@ -302,6 +338,7 @@ public record ReachedCode(
                 }
             } else if (!application.contain(owner.getName())) {
                 ofLibraries.add(new Use(Kind.CALL, owner.getName(), use.name(), use.descriptor(), ""));
+                found = found.and(RequestMethods.ofAnnotations(method));
             } else {
                 if (isOverridable(method)) {
                     callbacks.add(method);
@@ -318,10 +355,26 @@ public record ReachedCode(
                 }
                 Map<String, List<Use>> code = classes.containsKey(type) ? classes.get(type) : ClassCode.of(type);
                 classes.put(type, code);
-                code.forEach((member, uses) -> ahead.addAll(selected.test(member) ? uses : List.of()));
+                code.forEach((member, uses) -> add(selected.test(member) ? uses : List.of()));
             } catch (IOException unreadable) {
                 found = found.and(Idempotency.UNKNOWN);
             }
+        }
+
+        private void add(List<Use> uses) {
+            ahead.addAll(uses);
+            if (uses.stream()
+                    .anyMatch(each -> OTHER_THREAD
+                            .matcher(each.owner() + "#" + each.name())
+                            .matches())) {
+                leavesThread = true;
+                handedOver.addAll(tasks(uses));
+            }
+        }
+
+        private static boolean isTask(Class<?> type) {
+            return Stream.of(Runnable.class, Callable.class, Supplier.class)
+                    .anyMatch(each -> each.isAssignableFrom(type));
         }
 
         private static boolean isOverridable(Method method) {

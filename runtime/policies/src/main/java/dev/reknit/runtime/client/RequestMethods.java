@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Knows by which annotations, calls and constants an application selects the HTTP method of each client. */
 public final class RequestMethods {
     private static final String SPRING_METHOD = "org.springframework.http.HttpMethod";
+    private static final String RETURNS_METHOD = ")Lorg/springframework/http/HttpMethod;";
 
     private static final Getter METHOD = Getter.of(
             "method",
@@ -41,6 +42,9 @@ public final class RequestMethods {
             "org\\.springframework\\.web\\.client\\.Rest(?:Template|Operations)#(" + VERBS + ")(?:For\\w+)?",
             "okhttp3\\.Request\\$Builder#(" + VERBS + ")(?:\\$default)?",
             "org\\.apache\\.hc\\.[\\w.]*(?:RequestBuilder|fluent\\.Request)#(" + VERBS + ")",
+            // Other clients are known only by their POST, so that a GET beside it proves nothing.
+            "org\\.apache\\.http\\.client\\.methods\\.Http(Post|Patch)#<init>",
+            "(?:org\\.apache\\.http|jakarta\\.ws\\.rs|javax\\.ws\\.rs|reactor\\.netty)\\.[\\w.$]+#((?i:post|patch))",
             "org\\.apache\\.hc\\.client5\\.http\\.classic\\.methods\\.Http((?i:" + VERBS + "))#<init>"));
 
     /** Calls, with their descriptors, that begin a request which is a GET unless a later call changes that. */
@@ -168,6 +172,6 @@ public final class RequestMethods {
                 || AWS_READ.matcher(call).matches()) {
             return IDEMPOTENT;
         }
-        return HIDDEN.matcher(call).matches() ? UNKNOWN : NO_REQUEST;
+        return HIDDEN.matcher(call).matches() || descriptor.endsWith(RETURNS_METHOD) ? UNKNOWN : NO_REQUEST;
     }
 }
