@@ -107,6 +107,13 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
     /** Returns a post-processor for advice that the auto-proxy creator does not apply, such as that of {@code @Async}. */
     BeanPostProcessor forOtherProxies() {
         return new BeanPostProcessor() {
+            /** A {@code @PostConstruct} method may already call transactional methods on {@code this}. */
+            @Override
+            public Object postProcessBeforeInitialization(Object bean, String name) {
+                register(bean, name, false);
+                return bean;
+            }
+
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
                 if (bean instanceof Advised proxy && !proxy.isFrozen()) {
@@ -115,15 +122,18 @@ final class PolicyAdvisor implements PointcutAdvisor, PriorityOrdered, Disposabl
                         proxy.addAdvisor(0, own);
                     }
                 }
-                if (calls != null) {
-                    calls.add(
-                            target(bean),
-                            beans.containsBeanDefinition(name)
-                                    && beans.getMergedBeanDefinition(name).isSingleton());
-                }
+                register(bean, name, true);
                 return bean;
             }
         };
+    }
+
+    private void register(Object bean, String name, boolean initialized) {
+        if (calls != null) {
+            boolean singleton = beans.containsBeanDefinition(name)
+                    && beans.getMergedBeanDefinition(name).isSingleton();
+            calls.add(target(bean), singleton, initialized);
+        }
     }
 
     private static Object target(Object bean) {

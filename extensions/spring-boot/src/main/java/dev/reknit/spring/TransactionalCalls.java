@@ -1,6 +1,8 @@
 package dev.reknit.spring;
 
 import dev.reknit.Step;
+import dev.reknit.Timeout;
+import dev.reknit.TimeoutMode;
 import dev.reknit.Workflow;
 import dev.reknit.runtime.Declared;
 import dev.reknit.runtime.Environment;
@@ -60,6 +62,7 @@ final class TransactionalCalls implements ContainerTransactions {
      *
      * @param repeated whether a policy makes further attempts
      * @param ownTransactions whether the proxy applies the policies, so that woven ones never run in its transaction
+     * @param leavesThread whether its attempts run on other threads, outside of the caller's transaction
      * @param guard applies the policies to a call that lacks a transaction; null if none is to be begun
      */
     private record Transactional(
@@ -67,6 +70,7 @@ final class TransactionalCalls implements ContainerTransactions {
             TransactionAttribute attribute,
             boolean repeated,
             boolean ownTransactions,
+            boolean leavesThread,
             @Nullable ProxiedMethod guard) {}
 
     /** Marks a transaction that contains the rows of a failed attempt. Spring suspends and discards it with that. */
@@ -95,14 +99,17 @@ final class TransactionalCalls implements ContainerTransactions {
         OPEN.remove(this);
     }
 
-    /** Registers the object behind a bean's proxies. */
-    void add(Object bean, boolean singleton) {
+    /**
+     * Registers the object behind a bean's proxies.
+     *
+     * @param initialized false before its initialization, when Spring may not have created its advisors yet
+     */
+    void add(Object bean, boolean singleton, boolean initialized) {
         Class<?> type = ClassUtils.getUserClass(bean);
         if (!WeavingCheck.isOfApplication(type)) {
             return;
         }
-        if (!examined.contains(type)) {
-            examine(type);
+        if (!examined.contains(type) && (examine(type) || initialized)) {
             examined.add(type);
         }
         if (singleton) {
@@ -112,7 +119,8 @@ final class TransactionalCalls implements ContainerTransactions {
         }
     }
 
-    private void examine(Class<?> type) {
+    /** Returns whether there is any transactional advice. */
+    private boolean examine(Class<?> type) {
         List<TransactionInterceptor> all = advisors.get()
                 .map(Advisor::getAdvice)
                 .filter(TransactionInterceptor.class::isInstance)
@@ -126,6 +134,7 @@ final class TransactionalCalls implements ContainerTransactions {
         } catch (IllegalStateException missingOptionalType) {
             // Spring cannot read the methods of such a class either, so they have no transactions.
         }
+        return !all.isEmpty();
     }
 
     /** An annotation on the class does not apply to its private methods. */
@@ -150,10 +159,27 @@ final class TransactionalCalls implements ContainerTransactions {
         }
         boolean repeated = TransactionalAttempt.isRepeated(declared::annotation);
         boolean own = perAttempt && declared.isWoven();
-        boolean begins = own && repeated && BEGINNING.contains(propagation) && canBegin(method, declared);
+        boolean leavesThread = leavesThread(method, declared);
+        boolean begins =
+                own && (repeated || leavesThread) && BEGINNING.contains(propagation) && canBegin(method, declared);
         methods.putIfAbsent(
                 new MethodClassKey(method, type),
-                new Transactional(advice, attribute, repeated, own, begins ? new ProxiedMethod(method, false) : null));
+                new Transactional(
+                        advice,
+                        attribute,
+                        repeated,
+                        own,
+                        leavesThread,
+                        begins ? new ProxiedMethod(method, false) : null));
+    }
+
+    private static boolean leavesThread(Method method, Declared declared) {
+        Timeout timeout = declared.annotation(Timeout.class);
+        if (timeout == null || timeout.mode() == TimeoutMode.INTERRUPT || !declared.isWoven()) {
+            return false;
+        }
+        GuardedMethod guarded = GuardedInvocation.find(method.getDeclaringClass(), method);
+        return !guarded.asynchronous() && guarded.deferred() == null;
     }
 
     /** {@link StepTransactions} begins the transactions of steps. */
@@ -176,11 +202,10 @@ final class TransactionalCalls implements ContainerTransactions {
 
     @Override
     public boolean lacksTransaction(Object self, Method method) {
-        if (TransactionSynchronizationManager.isActualTransactionActive()) {
-            return false;
-        }
         Transactional found = find(self, method);
-        return found != null && found.guard != null;
+        return found != null
+                && found.guard != null
+                && (found.leavesThread || !TransactionSynchronizationManager.isActualTransactionActive());
     }
 
     @Override
@@ -193,13 +218,11 @@ final class TransactionalCalls implements ContainerTransactions {
 
     @Override
     public @Nullable Predicate<Throwable> joinedBy(@Nullable Object self, Method method, @Nullable Object call) {
-        boolean active = TransactionSynchronizationManager.isActualTransactionActive();
-        if (call instanceof ProxiedMethod.Call proxied
-                && proxied.isTransactional()
-                && (active || proxied.isReactive())) {
+        // Only the attempt knows: after a commit, it joins a transaction that Spring then no longer calls active.
+        if (call instanceof ProxiedMethod.Call proxied && proxied.isTransactional()) {
             return failure -> proxied.hasFailedInCallersTransaction() && passOn(method, failure);
         }
-        if (!active) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             return null;
         }
         Predicate<Throwable> rollsBack =

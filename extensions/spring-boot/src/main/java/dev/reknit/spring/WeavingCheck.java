@@ -47,7 +47,7 @@ final class WeavingCheck implements SmartInitializingSingleton {
                     </executions>
                 </plugin>
 
-""".formatted(Objects.requireNonNullElse(
+            """.formatted(Objects.requireNonNullElse(
             WeavingCheck.class.getPackage().getImplementationVersion(), "THAT OF THE STARTER"));
 
     private static final String WOVEN = "reknit$";

@@ -2,6 +2,7 @@ package dev.reknit.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.reknit.Checkpointed;
 import dev.reknit.CircuitBreaker;
@@ -9,6 +10,8 @@ import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Fallback;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.Timeout;
+import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.circuitbreaker.CircuitBreakers.Control;
 import java.io.EOFException;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -39,6 +43,8 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Guarded transactional methods that are called inside a transaction, or past their proxy. */
@@ -137,12 +143,48 @@ class JoinedTransactionsTest {
             return work.call();
         }
 
+        @Transactional
+        @Retry(jitter = 0)
+        @Timeout(value = 600_000, mode = TimeoutMode.ABANDON)
+        String onOtherThread(Callable<String> work) throws Exception {
+            return work.call();
+        }
+
+        @Transactional
+        @Timeout(value = 600_000, mode = TimeoutMode.ABANDON)
+        String onceOnOtherThread(Callable<String> work) throws Exception {
+            return work.call();
+        }
+
         private String again(Callable<String> work) throws Exception {
             return work.call();
         }
 
         private String cached(Exception failure) {
             return failure.getClass().getSimpleName();
+        }
+    }
+
+    static class Seeder implements InitializingBean {
+        private final JdbcTemplate jdbc;
+        private final AtomicInteger attempts = new AtomicInteger();
+
+        Seeder(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @Override
+        public void afterPropertiesSet() {
+            seed();
+        }
+
+        @Transactional
+        @Retry(jitter = 0)
+        void seed() {
+            Rows.insert(jdbc);
+            if (attempts.incrementAndGet() == 1) {
+                throw new ConcurrencyFailureException("conflict");
+            }
         }
     }
 
@@ -300,6 +342,41 @@ class JoinedTransactionsTest {
     @Test
     void stageOnThisWithoutTransaction_hasOneForEachAttempt() {
         assertThat(ledger(true).staged(conflictsOnce()).join()).isEqualTo("booked");
+        assertOutcome(2, 1);
+    }
+
+    @Test
+    void onThisDuringInitialization_hasATransactionForEachAttempt() {
+        try (AnnotationConfigApplicationContext own = new AnnotationConfigApplicationContext()) {
+            own.register(Seeder.class, Transactions.class, Rows.class, ReknitAutoConfiguration.class);
+            own.refresh();
+            assertThat(Rows.take(own.getBean(JdbcTemplate.class))).isEqualTo(1);
+        }
+    }
+
+    /** That is where Spring calls a {@code @TransactionalEventListener}. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterCompletionOfTheCallersTransaction_isNotRetried(boolean onThis) throws Exception {
+        proxy.book(() -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    catchThrowable(() -> ledger(onThis).post(conflictsOnce()));
+                }
+            });
+            return "booked";
+        });
+        assertThat(attempts).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void attemptOnAnotherThread_hasItsOwnTransaction(boolean onThis) throws Exception {
+        proxy.post(() -> ledger(onThis).onOtherThread(conflictsOnce()));
+        assertOutcome(2, 1);
+        attempts.set(0);
+        proxy.post(() -> ledger(onThis).onceOnOtherThread(conflictsOnce()));
         assertOutcome(2, 1);
     }
 
